@@ -112,11 +112,13 @@ public final class Topology {
         return bySource.getOrDefault(new End(host, source), Set.of());
     }
 
+    public Set<Link> linksTo(String host, Endpoint destination) {
+        return byDestination.getOrDefault(new End(host, destination), Set.of());
+    }
+
     /** Several, if the bindings of a deleted queue have not been removed yet. */
     public List<Link> links(Unbind unbind) {
-        return byDestination
-                .getOrDefault(new End(unbind.host(), unbind.binding().destination()), Set.of())
-                .stream()
+        return linksTo(unbind.host(), unbind.binding().destination()).stream()
                 .filter(link -> link.binding().equals(unbind.binding()))
                 .toList();
     }

@@ -85,6 +85,11 @@ public final class TopologyRules {
         if (existing == null && wanted.name().startsWith(RESERVED_PREFIX))
             throw forbidden("exchange name '" + wanted.name() + "' contains reserved prefix 'amq.*'");
         if (existing == null) return true;
+        requireEquivalent(host, existing, wanted);
+        return false;
+    }
+
+    public static void requireEquivalent(String host, Exchange existing, Exchange wanted) {
         Map<String, String> current = compared(existing);
         compared(wanted).forEach((property, value) -> {
             if (!value.equals(current.get(property)))
@@ -93,7 +98,6 @@ public final class TopologyRules {
                         "inequivalent arg '" + property + "' for exchange '" + wanted.name() + "' in vhost '" + host
                                 + "': received '" + value + "' but current is '" + current.get(property) + "'");
         });
-        return false;
     }
 
     private static Map<String, String> compared(Exchange exchange) {

@@ -1,5 +1,7 @@
 package akkord.protocol.queue;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Map;
@@ -17,6 +19,19 @@ public record DurableSettings(
 
     /** For a batch's header, and the header that a dead letter gains. */
     private static final int BATCH_SLACK_BYTES = 1 << 20;
+
+    /**
+     * The limit is on the body. Key and headers may exceed it by half of a batch's slack.
+     *
+     * @throws RefusedException MESSAGE_TOO_LARGE
+     */
+    public void checkSize(long bodyBytes, long messageBytes) {
+        if (bodyBytes <= messageBytesMax && messageBytes <= messageBytesMax + BATCH_SLACK_BYTES / 2) return;
+        throw new RefusedException(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the message has " + messageBytes + " bytes, and a queue takes at most " + messageBytesMax
+                        + " (akkord.queue.message-bytes-max)");
+    }
 
     /** The settings of a new queue's topic. */
     public Map<String, String> topicConfig(QueueConfig queue) {

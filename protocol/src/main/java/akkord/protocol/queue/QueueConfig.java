@@ -29,6 +29,9 @@ public record QueueConfig(String name, QueueOptions options) {
             "akkord.topic.retention.bytes", "-1",
             "message.timestamp.type", "LogAppendTime");
 
+    /** The argument that names the virtual host of a queue with a generated name. */
+    public static final String HOST_ARGUMENT = "vhost";
+
     private static final int TEXT_CHARS_MAX = 8_192;
     private static final int PRIORITY_MAX = 255;
     private static final String ARGUMENT = "argument.";
@@ -55,10 +58,21 @@ public record QueueConfig(String name, QueueOptions options) {
 
     /** The topic on which the creator of a topic with these settings needs WRITE, because dead letters will go there. */
     public static Optional<String> deadLetterTopic(Map<String, String> topicConfig) {
-        return of(topicConfig)
-                .map(queue -> queue.options.deadLetterQueue())
-                .filter(target -> !target.isEmpty())
-                .map(QueueName::topic);
+        return of(topicConfig).flatMap(QueueConfig::deadLetterTarget).map(QueueName::topic);
+    }
+
+    /** The queue or exchange on which the queue's creator needs WRITE, because dead letters will go there. */
+    public Optional<String> deadLetterTarget() {
+        String exchange = options.deadLetterExchange();
+        String key = options.deadLetterKey();
+        if (exchange == null) return Optional.of(options.deadLetterQueue()).filter(queue -> !queue.isEmpty());
+        return Optional.of(
+                exchange.isEmpty() && key != null ? QueueName.in(host(), key) : QueueName.ofExchange(host(), exchange));
+    }
+
+    /** The queue's virtual host. */
+    public String host() {
+        return options.arguments().getOrDefault(HOST_ARGUMENT, QueueName.host(name));
     }
 
     /** Why a topic with these settings cannot exist: INVALID_CONFIG. Empty for a topic that is no queue. */
@@ -106,6 +120,7 @@ public record QueueConfig(String name, QueueOptions options) {
         Map<String, String> fields = new HashMap<>();
         fields.put("unused-ms", Long.toString(options.unusedMillis()));
         fields.put("max-length", Long.toString(options.lengthMax()));
+        fields.put("max-bytes", Long.toString(options.bytesMax()));
         fields.put("overflow", word(options.overflow()));
         fields.put("ttl-ms", Long.toString(options.ttlMillis()));
         fields.put("max-priority", Integer.toString(options.priorityMax()));
@@ -114,6 +129,8 @@ public record QueueConfig(String name, QueueOptions options) {
         fields.put("max-retry-ms", Long.toString(options.retryMillisMax()));
         fields.put("single-active-consumer", Boolean.toString(options.singleActiveConsumer()));
         fields.put("dead-letter-queue", options.deadLetterQueue());
+        if (options.deadLetterExchange() != null) fields.put("dead-letter-exchange", options.deadLetterExchange());
+        if (options.deadLetterKey() != null) fields.put("dead-letter-key", options.deadLetterKey());
         return fields;
     }
 
@@ -136,6 +153,7 @@ public record QueueConfig(String name, QueueOptions options) {
         switch (key) {
             case "unused-ms" -> options.unusedMillis(number(key, value, 1, most));
             case "max-length" -> options.lengthMax(number(key, value, 0, most));
+            case "max-bytes" -> options.bytesMax(number(key, value, 0, most));
             case "overflow" -> options.overflow(oneOf(key, value, QueueOptions.Overflow.values()));
             case "ttl-ms" -> options.ttlMillis(number(key, value, 0, most));
             case "max-priority" -> options.priorityMax((int) number(key, value, 0, PRIORITY_MAX));
@@ -145,11 +163,20 @@ public record QueueConfig(String name, QueueOptions options) {
             case "single-active-consumer" ->
                 options.singleActiveConsumer(oneOf(key, value, new Boolean[] {true, false}));
             case "dead-letter-queue" -> options.deadLetterQueue(value);
+            case "dead-letter-exchange" -> options.deadLetterExchange(value);
+            case "dead-letter-key" -> options.deadLetterKey(value);
             default -> throw new IllegalArgumentException("there is no option " + key);
         }
     }
 
     private void check(String topic) {
+        require(
+                options.deadLetterExchange() == null
+                        || options.deadLetterQueue().isEmpty(),
+                "it has both a dead-letter queue and a dead-letter exchange");
+        require(
+                options.deadLetterExchange() != null || options.deadLetterKey() == null,
+                "dead-letter-key needs dead-letter-exchange");
         Stream.of(name, options.deadLetterQueue().isEmpty() ? name : options.deadLetterQueue())
                 .flatMap(each -> QueueName.refusal(each).stream())
                 .forEach(refusal -> require(false, refusal.message()));

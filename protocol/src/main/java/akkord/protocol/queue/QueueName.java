@@ -55,6 +55,11 @@ public final class QueueName {
         return host.equals(DEFAULT_HOST) ? name : HOST_PREFIX + host + HOST_END + name;
     }
 
+    /** The name by which ACLs know an exchange. RabbitMQ's permissions call the default exchange {@code amq.default} too. */
+    public static String ofExchange(String host, String exchange) {
+        return in(host, exchange.isEmpty() ? "amq.default" : exchange);
+    }
+
     /** Whether the name is a result of {@link #in} for another virtual host than the default one. */
     public static boolean hasHost(String name) {
         return !host(name).equals(DEFAULT_HOST);

@@ -1,6 +1,8 @@
 package akkord.protocol.queue;
 
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,30 @@ public record QueueOptions(
 
     public static Builder builder() {
         return new Builder();
+    }
+
+    /** @param value null to remove the argument */
+    public QueueOptions withArgument(String name, @Nullable String value) {
+        if (Objects.equals(arguments.get(name), value)) return this;
+        Map<String, String> changed = new HashMap<>(arguments);
+        changed.compute(name, (same, before) -> value);
+        return new QueueOptions(
+                kind,
+                autoDelete,
+                unusedMillis,
+                lengthMax,
+                bytesMax,
+                overflow,
+                ttlMillis,
+                priorityMax,
+                deliveryLimit,
+                retryMillis,
+                retryMillisMax,
+                singleActiveConsumer,
+                deadLetterQueue,
+                deadLetterExchange,
+                deadLetterKey,
+                changed);
     }
 
     /** Whether rejected, expired and dropped messages go anywhere. */

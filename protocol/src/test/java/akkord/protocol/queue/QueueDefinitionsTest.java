@@ -69,23 +69,23 @@ class QueueDefinitionsTest {
 
     @Test
     void aDeadLetterThatWouldCircleWithoutAConsumerIsDiscarded() {
-        List<RecordHeader> expired =
-                Deaths.letter(List.of(), "a", DeathReason.EXPIRED, "b", 1).orElseThrow();
-        assertThat(Deaths.letter(expired, "b", DeathReason.MAXLEN, "a", 2)).isEmpty();
+        List<RecordHeader> expired = Deaths.letter(List.of(), List.of("key"), "a", DeathReason.EXPIRED, 1);
+        assertThat(Deaths.isCycle(Deaths.letter(expired, List.of(), "b", DeathReason.MAXLEN, 2), "a"))
+                .isTrue();
 
-        List<RecordHeader> rejected =
-                Deaths.letter(expired, "b", DeathReason.REJECTED, "a", 2).orElseThrow();
-        assertThat(Deaths.of(Deaths.letter(rejected, "a", DeathReason.EXPIRED, "b", 3)
-                        .orElseThrow()))
-                .containsExactly(new Deaths.Death("a", "expired", 2, 1), new Deaths.Death("b", "rejected", 1, 2));
+        List<RecordHeader> rejected = Deaths.letter(expired, List.of(), "b", DeathReason.REJECTED, 2);
+        assertThat(Deaths.isCycle(rejected, "a")).isFalse();
+        assertThat(Deaths.of(Deaths.letter(rejected, List.of("other"), "a", DeathReason.EXPIRED, 3)))
+                .containsExactly(
+                        new Deaths.Death("a", "expired", 2, 1, "", List.of("key"), -1),
+                        new Deaths.Death("b", "rejected", 1, 2, "", List.of(), -1));
     }
 
     @Test
     void aProducersOversizedHistoryOfDeathsIsIgnored() {
         RecordHeader oversized = MessageHeaders.of(MessageHeaders.DEATHS, "[" + "{},".repeat(30_000) + "{}]");
-        assertThat(Deaths.of(Deaths.letter(List.of(oversized), "a", DeathReason.EXPIRED, "b", 1)
-                        .orElseThrow()))
-                .containsExactly(new Deaths.Death("a", "expired", 1, 1));
+        assertThat(Deaths.of(Deaths.letter(List.of(oversized), List.of(), "a", DeathReason.EXPIRED, 1)))
+                .containsExactly(new Deaths.Death("a", "expired", 1, 1, "", List.of(), -1));
     }
 
     @Test

@@ -14,7 +14,7 @@ public record Policy(long nowMillis, int deliveryLimit, long retryMillis, long r
                 options.deliveryLimit(),
                 options.retryMillis(),
                 options.retryMillisMax(),
-                !options.deadLetterQueue().isEmpty());
+                options.hasDeadLetters());
     }
 
     boolean givesUpAfter(int failures) {

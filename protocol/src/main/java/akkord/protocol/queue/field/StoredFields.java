@@ -152,7 +152,7 @@ final class StoredFields {
         table.put("queue", death.queue());
         table.put("time", Instant.ofEpochMilli(death.timeMillis()));
         table.put("exchange", death.exchange());
-        table.put("routing-keys", death.routingKeys());
+        table.put("routing-keys", death.routingKeys().isEmpty() ? List.of(death.queue()) : death.routingKeys());
         if (death.ttlMillis() >= 0) table.put("original-expiration", Long.toString(death.ttlMillis()));
         return table;
     }

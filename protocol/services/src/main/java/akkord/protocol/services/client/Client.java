@@ -62,7 +62,7 @@ public final class Client implements CallerServices {
      * and closes the result when it ends. Fails as NOT_FOUND if there is no such virtual host.
      */
     public CompletionStage<VirtualHost> virtualHost(String name, Connection connection) {
-        return shared.virtualHosts().open(services, name, connection);
+        return shared.virtualHosts().open(login(), name, connection);
     }
 
     /**

@@ -4,12 +4,12 @@ import akka.actor.typed.ActorSystem;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.access.Login;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.VirtualHost;
 import akkord.protocol.services.queue.Queues;
 import com.google.common.base.Suppliers;
 import com.typesafe.config.Config;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,7 +22,7 @@ public final class Clients {
 
     /** Opens a connection's access to a virtual host. */
     public interface VirtualHosts {
-        CompletionStage<VirtualHost> open(CallerServices caller, String name, Connection connection);
+        CompletionStage<VirtualHost> open(Login login, String name, Connection connection);
     }
 
     private final MemoryBudget memory;
@@ -30,9 +30,11 @@ public final class Clients {
     private final Supplier<HeldRecords> heldRecords;
     private final Supplier<FollowSettings> followSettings;
     private final Function<CallerServices, Queues> queues;
+    private final VirtualHosts virtualHosts;
 
     /** @param queues opens a connection's access to the work queues */
-    public Clients(ActorSystem<?> system, Function<CallerServices, Queues> queues) {
+    public Clients(ActorSystem<?> system, Function<CallerServices, Queues> queues, VirtualHosts virtualHosts) {
+        this.virtualHosts = virtualHosts;
         this.queues = queues;
         Config http = system.settings().config().getConfig("akkord.http");
         memory = NodeMemory.of(system);
@@ -55,8 +57,7 @@ public final class Clients {
     }
 
     VirtualHosts virtualHosts() {
-        return (caller, name, connection) -> CompletableFuture.failedFuture(
-                new CallFailure(io.grpc.Status.Code.UNIMPLEMENTED, "this node has no exchanges"));
+        return virtualHosts;
     }
 
     MemoryBudget memory() {

@@ -31,13 +31,13 @@ public interface Exchanges {
 
     /**
      * Adds the binding, unless it exists. Fails as NOT_FOUND if an end is missing, and as RESOURCE_LOCKED for another connection's
-     * exclusive queue. Needs READ on the source and WRITE on the destination; for a queue, READ is enough.
+     * exclusive queue. Needs READ on the source and WRITE on the destination; for a queue, CREATE is enough.
      */
     CompletionStage<Void> bind(Binding binding);
 
     /** Succeeds if the binding or one of its ends does not exist. Needs the rights of {@link #bind}. */
     CompletionStage<Void> unbind(Binding binding);
 
-    /** The bindings whose source the client may describe, without the implicit ones of the default exchange. */
+    /** The bindings whose ends the client may describe, without the implicit ones of the default exchange. */
     CompletionStage<List<Binding>> bindings();
 }

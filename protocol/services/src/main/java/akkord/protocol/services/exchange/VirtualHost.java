@@ -31,7 +31,7 @@ public interface VirtualHost extends AutoCloseable {
      * WRITE on the exchange; for the default exchange, on the queue.
      *
      * <p>If the exchange is missing or internal, the right is missing or the message is malformed, the stage has already failed when
-     * this method returns. The door counts the message in the memory budget until the stage completes, and bounds its incomplete calls.
+     * this method returns, unless the node has lost contact with the controller. The door counts the message in the memory budget until the stage completes, and bounds its incomplete calls.
      *
      * @param exchange empty for the default exchange
      * @param message its key is the routing key
@@ -44,6 +44,12 @@ public interface VirtualHost extends AutoCloseable {
     default CompletionStage<Routed> publish(String exchange, QueueMessage message) {
         return publish(exchange, message, List.of());
     }
+
+    /**
+     * As {@link #publish}, for a message that the door itself writes to the plain topic that has the exchange's name, as STOMP does for
+     * {@code amq.topic}. That topic gets no second copy, and the message is not counted against the quota again.
+     */
+    CompletionStage<Routed> publishBesideTopic(String exchange, QueueMessage message);
 
     /** Starts to collect publishes and settlements. Costs nothing until it is used. */
     Transaction transaction();

@@ -46,6 +46,8 @@ import akkord.protocol.services.access.PeerClients;
 import akkord.protocol.services.backup.BackupContext;
 import akkord.protocol.services.backup.BackupsService;
 import akkord.protocol.services.balance.BalanceService;
+import akkord.protocol.services.broker.Broker;
+import akkord.protocol.services.broker.BrokerContext;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.Clients;
@@ -79,6 +81,7 @@ import akkord.protocol.services.produce.SequencedProduce;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
+import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.admin.QueueAdminService;
 import akkord.protocol.services.queue.admin.QueueMetrics;
@@ -136,6 +139,7 @@ public final class NodeServices {
     private final MqttSwitch mqtt = new MqttSwitch();
     private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
+    private final Supplier<Broker> broker;
 
     /** Each method of a service needs a row in {@link MethodRights}. */
     public NodeServices(ActorSystem<?> system, DoorContext context) {
@@ -152,14 +156,27 @@ public final class NodeServices {
         ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
-        durableQueues = Suppliers.memoize(
-                () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
-        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() ->
-                new TemporaryQueues(context.nodeId(), context.peers(system), context.metadata(), () -> durableQueues
-                        .get()
-                        .open()));
+        durableQueues = Suppliers.memoize(() -> new DurableQueues(
+                queues(system, context, settings, creation, fetch.forMembers(), produce), this::exchanges));
+        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() -> new TemporaryQueues(
+                context.nodeId(),
+                context.peers(system),
+                context.metadata(),
+                () -> durableQueues.get().open(),
+                this::exchanges));
         Supplier<Queues> allQueues =
                 Suppliers.memoize(() -> temporaryQueues.get().open());
+        GuardContext guards = guards(system, context, settings);
+        broker = Suppliers.memoize(() -> new Broker(new BrokerContext(
+                system,
+                context.nodeId(),
+                context.metadata(),
+                context.exchanges(),
+                () -> temporaryQueues.get().open(),
+                this::ownClient,
+                guards,
+                context.folders(),
+                durableSettings(system, settings))));
         monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
         sql = new LazySql(system, context, creation, this::client);
         List<Service<?>> all = new ArrayList<>(List.of(
@@ -195,13 +212,15 @@ public final class NodeServices {
         sequencedWrites = new SequencedProduce(produce);
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
         delayedRecords = new DelayScan(context.metadata(), fetch);
-        GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients = new Clients(system, client -> {
-            CombinedQueues unguarded = temporaryQueues.get().open();
-            return new GuardedQueues(unguarded, unguarded::generateName, client.login(), guards);
-        });
+        clients = new Clients(
+                system,
+                client -> {
+                    CombinedQueues unguarded = temporaryQueues.get().open();
+                    return new GuardedQueues(unguarded, unguarded::generateName, client.login(), guards);
+                },
+                (login, host, connection) -> broker.get().open(login, host, connection));
     }
 
     /**
@@ -296,6 +315,10 @@ public final class NodeServices {
     /** Checks no rights. Built at the first call, so that a node without queues loads none of their classes. */
     public DurableQueues durableQueues() {
         return durableQueues.get();
+    }
+
+    private ExchangeAccess exchanges() {
+        return broker.get();
     }
 
     private static DurableContext queues(

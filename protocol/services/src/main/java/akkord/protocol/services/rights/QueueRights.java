@@ -4,11 +4,13 @@ import akkord.protocol.grpc.v1.CreateQueueRequest;
 import akkord.protocol.grpc.v1.DeleteQueueRequest;
 import akkord.protocol.grpc.v1.ListQueuesResponse;
 import akkord.protocol.grpc.v1.QueueKind;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.quota.PartitionCounts;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
+import akkord.protocol.services.queue.proto.QueueProtos;
 
 /** The checks and filters of the service {@code QueueAdmin}. ACLs name a queue by {@link QueueName#topic}. */
 final class QueueRights {
@@ -17,8 +19,9 @@ final class QueueRights {
 
     static void create(Rights rights, CreateQueueRequest request) {
         RequestChecks.onTopicOrCluster(rights, Operation.CREATE, QueueName.topic(request.getName()));
-        String deadLetters = request.getSettings().getDeadLetterQueue();
-        if (!deadLetters.isEmpty()) rights.require(Operation.WRITE, Resource.topic(QueueName.topic(deadLetters)));
+        new QueueConfig(request.getName(), QueueProtos.options(request.getSettings()))
+                .deadLetterTarget()
+                .ifPresent(target -> rights.require(Operation.WRITE, Resource.topic(QueueName.topic(target))));
     }
 
     static void delete(Rights rights, DeleteQueueRequest request) {

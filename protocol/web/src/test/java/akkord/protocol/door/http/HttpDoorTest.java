@@ -48,9 +48,14 @@ class HttpDoorTest {
             .withFallback(ConfigFactory.load()));
 
     private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
-    private final Clients clients = new Clients(KIT.system(), services -> {
-        throw new UnsupportedOperationException("these routes use no queue");
-    });
+    private final Clients clients = new Clients(
+            KIT.system(),
+            services -> {
+                throw new UnsupportedOperationException("these routes use no queue");
+            },
+            (login, host, connection) -> {
+                throw new UnsupportedOperationException("these routes use no virtual host");
+            });
     private boolean isCutOff;
     private final HttpContext context =
             new HttpContext(KIT.system(), new Access(), "node", 8080, "0", () -> isCutOff, new CompletableFuture<>());

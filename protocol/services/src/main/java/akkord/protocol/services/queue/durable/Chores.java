@@ -5,22 +5,19 @@ import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.DeathReason;
-import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.keeper.KeeperChores;
 import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.services.queue.QueueDelivery;
-import akkord.protocol.services.queue.QueueMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Copies dead letters and deletes unused queues, for the keepers on this node. */
-record Chores(DurableContext context, QueueCatalog catalog, MessageReader reader, QueueWriter writer)
+record Chores(DurableContext context, QueueCatalog catalog, MessageReader reader, LetterWriter letters)
         implements KeeperChores {
 
     @Override
@@ -30,12 +27,13 @@ record Chores(DurableContext context, QueueCatalog catalog, MessageReader reader
                 .topic(id)
                 .flatMap(StoredQueue::of)
                 .orElseThrow(() -> StoredQueue.missing(id.toString()));
-        StoredQueue target = catalog.require(queue.options().deadLetterQueue());
+        if (queue.options().deadLetterExchange() == null)
+            catalog.require(queue.options().deadLetterQueue());
         List<Offer> wanted = new ArrayList<>();
         Span.forEach(offsets, offset -> wanted.add(new Offer(offset, 1, 0)));
         MemoryAccount memory = context.memory().open(Pool.QUEUE_MESSAGES);
         return reader.read(queue, wanted, memory)
-                .thenCompose(read -> write(read, wanted, queue, reason, target))
+                .thenCompose(read -> write(read, wanted, queue, reason))
                 .whenComplete((copied, failure) -> memory.close());
     }
 
@@ -46,20 +44,16 @@ record Chores(DurableContext context, QueueCatalog catalog, MessageReader reader
 
     /** Each letter is a call of its own, so that those that fit a short queue are written, and a refused one fails no other. */
     private CompletionStage<Copy> write(
-            MessageReader.Read read, List<Offer> wanted, StoredQueue queue, DeathReason reason, StoredQueue target) {
-        long now = System.currentTimeMillis();
+            MessageReader.Read read, List<Offer> wanted, StoredQueue queue, DeathReason reason) {
         Map<Long, CompletableFuture<@Nullable Throwable>> failures = new LinkedHashMap<>();
         for (Offer offer : wanted.subList(0, read.covered())) {
-            List<QueueMessage> letter = Optional.ofNullable(read.messages().get(offer.first()))
-                    .map(QueueDelivery::message)
-                    .flatMap(message -> Deaths.letter(message.headers(), queue.name(), reason, target.name(), now)
-                            .map(headers -> new QueueMessage(message.key(), message.body(), headers)))
-                    .stream()
-                    .toList();
+            QueueDelivery dead = read.messages().get(offer.first());
+            CompletionStage<?> letter = dead == null
+                    ? CompletableFuture.completedFuture(null)
+                    : letters.write(queue, dead.message(), reason);
             failures.put(
                     offer.first(),
-                    writer.append(target, letter)
-                            .<@Nullable Throwable>handle((written, failure) -> failure)
+                    letter.<@Nullable Throwable>handle((written, failure) -> failure)
                             .toCompletableFuture());
         }
         return CompletableFuture.allOf(failures.values().toArray(CompletableFuture[]::new))

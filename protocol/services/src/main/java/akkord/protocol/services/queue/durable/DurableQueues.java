@@ -6,6 +6,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.keeper.KeeperChores;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.Queues;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** The durable queues as one node serves them. Any thread. */
 public final class DurableQueues {
@@ -25,16 +27,18 @@ public final class DurableQueues {
     final MessageReader reader;
     final KeeperCalls keepers;
     final QueueWriter writer;
+    final LetterWriter letters;
     private final LedQueues led;
     private final Set<DurableSubscription> subscriptions = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isFollowing = new AtomicBoolean();
 
-    public DurableQueues(DurableContext context) {
+    public DurableQueues(DurableContext context, Supplier<ExchangeAccess> exchanges) {
         this.context = context;
         catalog = new QueueCatalog(context);
         reader = new MessageReader(context);
         keepers = new KeeperCalls(context, reader);
         writer = new QueueWriter(context, keepers);
+        letters = new LetterWriter(catalog, writer, exchanges);
         led = new LedQueues(context);
     }
 
@@ -44,7 +48,7 @@ public final class DurableQueues {
     }
 
     public KeeperChores chores() {
-        return new Chores(context, catalog, reader, writer);
+        return new Chores(context, catalog, reader, letters);
     }
 
     /** Called after every change of the metadata. Does not block, and handles changes that come quickly together. */

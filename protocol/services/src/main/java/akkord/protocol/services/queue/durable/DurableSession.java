@@ -141,12 +141,7 @@ final class DurableSession implements Queues {
     }
 
     private void check(QueueMessage message) {
-        int bytesMax = node.context.settings().messageBytesMax();
-        if (message.sizeInBytes() > bytesMax)
-            throw new RefusedException(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "the message has " + message.sizeInBytes() + " bytes, and a queue takes at most " + bytesMax
-                            + " (akkord.queue.message-bytes-max)");
+        node.context.settings().checkSize(message.body().size(), message.sizeInBytes());
         MessageHeaders.problem(message.headers()).ifPresent(problem -> {
             throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
         });

@@ -6,6 +6,7 @@ import static akkord.protocol.security.Operation.DESCRIBE;
 import static akkord.protocol.security.Operation.READ;
 import static akkord.protocol.security.Operation.WRITE;
 
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.security.Rights;
@@ -50,7 +51,9 @@ public final class GuardedQueues implements Queues {
             if (existing.isPresent() && rights.sees(QueueGuard.resource(name))) return unguarded.declare(name, options);
             guard.requireOnQueueOrCluster("Declare", CREATE, name);
             if (existing.isPresent()) return unguarded.declare(name, options);
-            if (!options.deadLetterQueue().isEmpty()) guard.require("Declare", WRITE, options.deadLetterQueue());
+            new QueueConfig(name, options)
+                    .deadLetterTarget()
+                    .ifPresent(target -> guard.require("Declare", WRITE, target));
             return unguarded.declare(name, options).thenCompose(queue -> mutated(queue, options));
         });
     }

@@ -13,32 +13,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** The rights and quotas of one client. The rights to a queue are those to the topic {@link QueueName#topic}. */
-record QueueGuard(Login login, GuardContext context) {
+public record QueueGuard(Login login, GuardContext context) {
 
     /** Whether the client can lose anything, so that its consumers need to be checked again. */
-    boolean isRestricted() {
+    public boolean isRestricted() {
         return context.authorizer().isEnabled() || !login.isPermanent();
     }
 
     /** @param call for the audit log */
-    Rights rights(String call) {
+    public Rights rights(String call) {
         login.verify();
         return context.authorizer().rights(login.caller(), "Queues/" + call);
     }
 
-    void require(String call, Operation operation, String queue) {
+    public void require(String call, Operation operation, String queue) {
         Rights rights = rights(call);
         if (context.authorizer().isEnabled()) rights.require(operation, resource(queue));
     }
 
     /** As for topics, the right on the cluster counts for every queue. */
-    void requireOnQueueOrCluster(String call, Operation operation, String queue) {
+    public void requireOnQueueOrCluster(String call, Operation operation, String queue) {
         Rights rights = rights(call);
         rights.require(operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : resource(queue));
     }
 
     /** Counts against a quota, and completes when the client may go on. */
-    CompletionStage<Void> use(QuotaKind kind, LongSupplier amount) {
+    public CompletionStage<Void> use(QuotaKind kind, LongSupplier amount) {
         long pauseNanos = context.quotas().concerns(login.caller())
                 ? context.quotas().use(login.caller(), login.clientId(), kind, amount.getAsLong())
                 : 0;
@@ -50,7 +50,7 @@ record QueueGuard(Login login, GuardContext context) {
                 () -> {}, CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, context.executor()));
     }
 
-    static Resource resource(String queue) {
+    public static Resource resource(String queue) {
         return Resource.topic(QueueName.topic(queue));
     }
 }

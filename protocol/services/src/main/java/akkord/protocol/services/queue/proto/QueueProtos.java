@@ -37,7 +37,8 @@ public final class QueueProtos {
                             case EXCLUSIVE -> QueueKind.QUEUE_KIND_EXCLUSIVE;
                         })
                 .setAutoDelete(options.autoDelete())
-                .setRejectWhenFull(options.overflow() == Overflow.REJECT_PUBLISH)
+                .setRejectWhenFull(options.overflow() != Overflow.DROP_HEAD)
+                .setDeadLetterWhenFull(options.overflow() == Overflow.REJECT_PUBLISH_DLX)
                 .setMaxPriority(options.priorityMax())
                 .setRetryMs(options.retryMillis())
                 .setSingleActiveConsumer(options.singleActiveConsumer())
@@ -45,6 +46,9 @@ public final class QueueProtos {
                 .putAllArguments(options.arguments());
         if (options.unusedMillis() != NONE) settings.setUnusedMs(options.unusedMillis());
         if (options.lengthMax() != NONE) settings.setMaxLength(options.lengthMax());
+        if (options.bytesMax() != NONE) settings.setMaxBytes(options.bytesMax());
+        if (options.deadLetterExchange() != null) settings.setDeadLetterExchange(options.deadLetterExchange());
+        if (options.deadLetterKey() != null) settings.setDeadLetterKey(options.deadLetterKey());
         if (options.ttlMillis() != NONE) settings.setTtlMs(options.ttlMillis());
         if (options.deliveryLimit() != NONE) settings.setDeliveryLimit(options.deliveryLimit());
         if (options.retryMillisMax() != RetryPause.DEFAULT_MILLIS_MAX) settings.setMaxRetryMs(options.retryMillisMax());
@@ -68,7 +72,8 @@ public final class QueueProtos {
                 .autoDelete(settings.getAutoDelete())
                 .unusedMillis(settings.hasUnusedMs() ? settings.getUnusedMs() : NONE)
                 .lengthMax(settings.hasMaxLength() ? settings.getMaxLength() : NONE)
-                .overflow(settings.getRejectWhenFull() ? Overflow.REJECT_PUBLISH : Overflow.DROP_HEAD)
+                .bytesMax(settings.hasMaxBytes() ? settings.getMaxBytes() : NONE)
+                .overflow(overflow(settings))
                 .ttlMillis(settings.hasTtlMs() ? settings.getTtlMs() : NONE)
                 .priorityMax(settings.getMaxPriority())
                 .deliveryLimit(settings.hasDeliveryLimit() ? settings.getDeliveryLimit() : NONE)
@@ -76,8 +81,15 @@ public final class QueueProtos {
                 .retryMillisMax(settings.hasMaxRetryMs() ? settings.getMaxRetryMs() : RetryPause.DEFAULT_MILLIS_MAX)
                 .singleActiveConsumer(settings.getSingleActiveConsumer())
                 .deadLetterQueue(settings.getDeadLetterQueue())
+                .deadLetterExchange(settings.hasDeadLetterExchange() ? settings.getDeadLetterExchange() : null)
+                .deadLetterKey(settings.hasDeadLetterKey() ? settings.getDeadLetterKey() : null)
                 .arguments(settings.getArgumentsMap())
                 .build();
+    }
+
+    private static Overflow overflow(QueueSettings settings) {
+        if (!settings.getRejectWhenFull()) return Overflow.DROP_HEAD;
+        return settings.getDeadLetterWhenFull() ? Overflow.REJECT_PUBLISH_DLX : Overflow.REJECT_PUBLISH;
     }
 
     public static QueueSummary summary(QueueInfo queue) {

@@ -3,6 +3,7 @@ package akkord.protocol.services.queue.temporary;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.exchange.Instance;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
@@ -41,6 +42,26 @@ public final class CombinedQueues implements Queues {
     /** A new name for a temporary queue on this node, which only this connection can declare. */
     public String generateName() {
         return temporary.generateName();
+    }
+
+    /** Whether the name has the form of {@link #generateName}'s results. */
+    public static boolean isGenerated(String name) {
+        return GeneratedNames.node(name).isPresent();
+    }
+
+    /** Identifies the queue for a binding. Fails if it is missing, or exclusive to another connection. */
+    public CompletionStage<Instance> instanceToBind(String name) {
+        if (kindOf(name).equals(temporary)) return temporary.instanceToBind(name);
+        return QueueConfig.find(metadata.image(), name)
+                .<CompletionStage<Instance>>map(topic -> CompletableFuture.completedFuture(Instance.of(topic.id())))
+                .orElseGet(() -> refused(QueueHost.unknown(name)));
+    }
+
+    /** Publishes to a bound queue. The caller has checked {@link Instance#existsIn}. */
+    public CompletionStage<Void> publish(String name, Instance queue, List<QueueMessage> messages) {
+        return queue.node() == Instance.NO_NODE
+                ? durable.publish(name, messages)
+                : temporary.publish(name, queue, messages);
     }
 
     @Override

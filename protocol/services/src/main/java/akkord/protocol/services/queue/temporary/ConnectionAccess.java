@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.exchange.Instance;
 import akkord.protocol.grpc.v1.QueueFrame;
 import akkord.protocol.grpc.v1.QueueFrame.Kind;
 import akkord.protocol.memory.MemoryAccount;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -117,6 +119,30 @@ final class ConnectionAccess implements Queues {
 
     @Override
     public CompletionStage<Void> publish(String name, List<QueueMessage> messages) {
+        return publish(name, messages, this::call);
+    }
+
+    /** Fails as for an unknown queue if another queue has the name by now. */
+    CompletionStage<Void> publish(String name, Instance queue, List<QueueMessage> messages) {
+        return publish(name, messages, (target, request) -> {
+            boolean isOther = target.link().node() != queue.node()
+                    || (target.queueId() != 0 && target.queueId() != queue.number());
+            if (isOther) return failedFuture(new RefusedException(QueueHost.unknown(name)));
+            return target.link().call(request.setQueueId(queue.number()), owner);
+        });
+    }
+
+    /** Has the queue's node report its deletion. Fails for another connection's exclusive queue. */
+    CompletionStage<Instance> instanceToBind(String name) {
+        return at(name, false, target -> call(
+                        target, request(Kind.KIND_DESCRIBE, name).setBinds(true))
+                .thenApply(response -> node.instance(target.link().node(), response.getQueueId())));
+    }
+
+    private CompletionStage<Void> publish(
+            String name,
+            List<QueueMessage> messages,
+            BiFunction<Target, QueueFrame.Builder, CompletableFuture<QueueFrame>> send) {
         long bytes = messages.stream().mapToLong(MemoryQueue::heapBytes).sum();
         long bytesMax = node.settings().queueBytesMax();
         if (bytes > bytesMax)
@@ -128,7 +154,7 @@ final class ConnectionAccess implements Queues {
         if (!account.tryReserve(2 * bytes)) return failedFuture(MemoryAccount.refusal());
         QueueFrame.Builder request = request(Kind.KIND_PUBLISH, name);
         messages.forEach(message -> request.addMessages(QueueProtos.queued(message)));
-        return call(request)
+        return at(name, false, target -> send.apply(target, request))
                 .whenComplete((response, failure) -> account.close())
                 .thenAccept(response -> {});
     }

@@ -101,6 +101,10 @@ final class HostLink {
         List.copyOf(consumers.values()).forEach(consumer -> consumer.cancel(reason));
     }
 
+    int node() {
+        return node;
+    }
+
     boolean hasFailed() {
         return failure != null;
     }

@@ -17,6 +17,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.temporary.QueueNode.Channel;
@@ -36,15 +37,22 @@ final class NodeEnvironment implements QueueNode.Environment {
     private final PeerPorts peers;
     private final MetadataCache metadata;
     private final Supplier<Queues> durable;
+    private final Supplier<ExchangeAccess> exchanges;
     private final TemporarySettings settings;
     private final Executor sequential;
 
     /** @param durable the node's own access to durable queues */
-    NodeEnvironment(PeerPorts peers, MetadataCache metadata, Supplier<Queues> durable, TemporarySettings settings) {
+    NodeEnvironment(
+            PeerPorts peers,
+            MetadataCache metadata,
+            Supplier<Queues> durable,
+            Supplier<ExchangeAccess> exchanges,
+            TemporarySettings settings) {
         this.system = peers.system();
         this.peers = peers;
         this.metadata = metadata;
         this.durable = durable;
+        this.exchanges = exchanges;
         this.settings = settings;
         this.sequential = MoreExecutors.newSequentialExecutor(system.executionContext());
     }
@@ -77,6 +85,11 @@ final class NodeEnvironment implements QueueNode.Environment {
     @Override
     public CompletionStage<?> publish(String durableQueue, List<QueueMessage> messages) {
         return durable.get().publish(durableQueue, messages);
+    }
+
+    @Override
+    public ExchangeAccess exchanges() {
+        return exchanges.get();
     }
 
     @Override

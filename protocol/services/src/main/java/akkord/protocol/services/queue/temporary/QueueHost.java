@@ -30,6 +30,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,17 +68,26 @@ final class QueueHost {
     private final TemporarySettings settings;
     private final HostMemory memory;
     private final DeadLetterWriter deadLetters;
+    private final LongConsumer onBoundDeleted;
     private final LongSupplier clock;
     private final Map<String, Hosted> queues = new HashMap<>();
     private final NavigableSet<Hosted> byWakeTime = new TreeSet<>(
             Comparator.<Hosted>comparingLong(hosted -> hosted.wakeMillis).thenComparingLong(hosted -> hosted.id));
     private long lastId;
 
-    /** @param clock milliseconds since 1970 */
-    QueueHost(TemporarySettings settings, HostMemory memory, DeadLetterWriter deadLetters, LongSupplier clock) {
+    /**
+     * @param onBoundDeleted gets the id of a deleted queue that has had bindings
+     * @param clock milliseconds since 1970 */
+    QueueHost(
+            TemporarySettings settings,
+            HostMemory memory,
+            DeadLetterWriter deadLetters,
+            LongConsumer onBoundDeleted,
+            LongSupplier clock) {
         this.settings = settings;
         this.memory = memory;
         this.deadLetters = deadLetters;
+        this.onBoundDeleted = onBoundDeleted;
         this.clock = clock;
     }
 
@@ -173,10 +183,12 @@ final class QueueHost {
 
     private QueueFrame.Builder onQueue(Hosted hosted, Session session, @Nullable Owner from, QueueFrame request) {
         QueueFrame.Builder response = QueueFrame.newBuilder();
-        boolean isOpenToAll =
-                request.getKind() == QueueFrame.Kind.KIND_PUBLISH || request.getKind() == QueueFrame.Kind.KIND_DESCRIBE;
+        boolean isOpenToAll = request.getKind() == QueueFrame.Kind.KIND_PUBLISH
+                || (request.getKind() == QueueFrame.Kind.KIND_DESCRIBE && !request.getBinds());
         if (!isOpenToAll && hosted.owner != null && !hosted.owner.equals(from))
             throw hosted.refusal(ErrorCode.UNRELEASED_INSTANCE_ID, "is exclusive to another connection");
+        hosted.isBound |= request.getBinds();
+        if (request.getBinds()) response.setQueueId(hosted.id);
         switch (request.getKind()) {
             case KIND_DECLARE -> response.addQueues(QueueProtos.summary(redeclare(hosted, request)));
             case KIND_DESCRIBE ->
@@ -258,6 +270,7 @@ final class QueueHost {
         byWakeTime.remove(hosted);
         if (hosted.owner != null) hosted.owner.queues.remove(hosted);
         memory.add(-hosted.countedBytes);
+        if (hosted.isBound) onBoundDeleted.accept(hosted.id);
         Refusal why =
                 hosted.refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, reason).refusal();
         for (ConsumerKey key : hosted.queue.consumers()) {
@@ -314,6 +327,7 @@ final class QueueHost {
         final long fixedBytes;
         long countedBytes;
         long wakeMillis = MessageTerms.NEVER;
+        boolean isBound;
         boolean isDeleted;
 
         Hosted(QueueInfo info, @Nullable Owner owner) {
@@ -335,7 +349,7 @@ final class QueueHost {
 
         @Override
         public void deadLetter(QueueMessage message, DeathReason reason) {
-            if (!info.options().deadLetterQueue().isEmpty()) deadLetters.add(info, message, reason);
+            if (info.options().hasDeadLetters()) deadLetters.add(info, message, reason);
         }
 
         RefusedException refusal(ErrorCode code, String predicate) {

@@ -1,10 +1,12 @@
 package akkord.protocol.services.queue.temporary;
 
+import akkord.protocol.exchange.Instance;
 import akkord.protocol.grpc.v1.QueueFrame;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.QueueHost.Owner;
 import akkord.protocol.services.queue.temporary.QueueHost.Session;
@@ -51,6 +53,8 @@ final class QueueNode implements Nodes {
 
         /** Appends to a durable queue. */
         CompletionStage<?> publish(String durableQueue, List<QueueMessage> messages);
+
+        ExchangeAccess exchanges();
     }
 
     /** One direction of a stream between nodes. Any thread. */
@@ -86,7 +90,12 @@ final class QueueNode implements Nodes {
         this.memory = memory;
         HostMemory counted = new HostMemory(memory, settings.smallQueueBytesMax());
         deadLetters = new DeadLetterWriter(environment, this::execute, counted, settings);
-        host = new QueueHost(settings, counted, deadLetters, environment::nowMillis);
+        host = new QueueHost(
+                settings,
+                counted,
+                deadLetters,
+                id -> environment.exchanges().queueDeleted(instance(self, id)),
+                environment::nowMillis);
         routes = new QueueRoutes(this, host, settings);
         Session session = new Session(frame -> execute(() -> link(self).received(frame)));
         local = new HostLink(self, (request, from) -> serve(session, from, request));
@@ -178,6 +187,11 @@ final class QueueNode implements Nodes {
                         .serves()))
                 .map(this::link)
                 .toList();
+    }
+
+    Instance instance(int node, long queueId) {
+        NodeImage image = environment.nodes().get(node);
+        return new Instance(image == null ? "" : image.incarnation(), node, queueId);
     }
 
     QueueHost host() {

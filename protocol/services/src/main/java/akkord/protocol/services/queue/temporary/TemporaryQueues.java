@@ -9,6 +9,7 @@ import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.services.access.PeerPorts;
+import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.Queues;
 import com.google.common.base.Suppliers;
 import java.util.List;
@@ -25,12 +26,17 @@ public final class TemporaryQueues {
     private final QueueNode node;
 
     /** @param durable opens an access to the durable queues, without any check of rights */
-    public TemporaryQueues(int nodeId, PeerPorts peers, MetadataCache metadata, Supplier<Queues> durable) {
+    public TemporaryQueues(
+            int nodeId,
+            PeerPorts peers,
+            MetadataCache metadata,
+            Supplier<Queues> durable,
+            Supplier<ExchangeAccess> exchanges) {
         this.metadata = metadata;
         this.durable = durable;
         TemporarySettings settings =
                 TemporarySettings.from(peers.system().settings().config());
-        environment = new NodeEnvironment(peers, metadata, Suppliers.memoize(durable::get), settings);
+        environment = new NodeEnvironment(peers, metadata, Suppliers.memoize(durable::get), exchanges, settings);
         node = new QueueNode(nodeId, environment, settings, NodeMemory.of(peers.system()));
         CoordinatedShutdown.get(peers.system())
                 .addTask(CoordinatedShutdown.PhaseServiceUnbind(), "temporary queues", () -> {

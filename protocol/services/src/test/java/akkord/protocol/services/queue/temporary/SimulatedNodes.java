@@ -8,6 +8,7 @@ import akkord.protocol.memory.core.MemoryLimits;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.QueueNode.Channel;
 import java.time.Duration;
@@ -218,6 +219,11 @@ final class SimulatedNodes {
             Channel requests = wire(node.id(), nodes.get(node.id()).accept(back));
             streams.add(new Stream(id, node.id(), requests, back));
             return requests;
+        }
+
+        @Override
+        public ExchangeAccess exchanges() {
+            throw new UnsupportedOperationException("these queues have no bindings and no dead-letter exchange");
         }
 
         @Override

@@ -1,0 +1,155 @@
+package akkord.protocol.services.broker;
+
+import static akkord.protocol.security.Operation.WRITE;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.exchange.Endpoint;
+import akkord.protocol.exchange.Exchange;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.core.Pool;
+import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.security.QuotaKind;
+import akkord.protocol.services.access.Login;
+import akkord.protocol.services.exchange.Connection;
+import akkord.protocol.services.exchange.Exchanges;
+import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.exchange.Transaction;
+import akkord.protocol.services.exchange.VirtualHost;
+import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.guard.GuardedQueues;
+import akkord.protocol.services.queue.guard.QueueGuard;
+import akkord.protocol.services.queue.temporary.CombinedQueues;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
+
+/** One connection's access to a virtual host. Any thread. */
+final class HostSession implements VirtualHost {
+
+    private final Broker broker;
+    private final String host;
+    private final Connection connection;
+    private final QueueGuard guard;
+    private final HostQueues queues;
+    private final HostExchanges exchanges;
+    private final long openedMillis = System.currentTimeMillis();
+    private final LongAdder published = new LongAdder();
+
+    /** The memory of the open transactions. */
+    private final MemoryAccount buffered;
+
+    private volatile boolean isBlocked;
+
+    HostSession(Broker broker, Login login, String host, Connection connection) {
+        this.broker = broker;
+        this.host = host;
+        this.connection = connection;
+        CombinedQueues unguarded = broker.context.queues().get();
+        guard = new QueueGuard(login, broker.context.guards());
+        queues = new HostQueues(
+                broker, host, new GuardedQueues(unguarded, unguarded::generateName, login, broker.context.guards()));
+        exchanges = new HostExchanges(broker, host, guard, unguarded);
+        buffered = broker.context.memory().open(Pool.RECEIVING, () -> connection.forceClose(MemoryAccount.EXHAUSTED));
+    }
+
+    @Override
+    public String name() {
+        return host;
+    }
+
+    @Override
+    public Queues queues() {
+        return queues;
+    }
+
+    @Override
+    public Exchanges exchanges() {
+        return exchanges;
+    }
+
+    @Override
+    public CompletionStage<Routed> publish(String exchange, QueueMessage message, List<String> moreKeys) {
+        return broker.topology.whenCurrent(() -> {
+            check(exchange, message, moreKeys);
+            published.increment();
+            CompletionStage<Void> allowed = guard.use(QuotaKind.PRODUCER_BYTE_RATE, message::sizeInBytes);
+            return MessageRouting.all(broker.routing.store(host, exchange, message, moreKeys, to -> false))
+                    .thenCombine(allowed, (routed, paused) -> routed);
+        });
+    }
+
+    @Override
+    public CompletionStage<Routed> publishBesideTopic(String exchange, QueueMessage message) {
+        return broker.topology.whenCurrent(() -> {
+            check(exchange, message, List.of());
+            published.increment();
+            return MessageRouting.all(
+                    broker.routing.store(host, exchange, message, List.of(), Endpoint.topic(exchange)::equals));
+        });
+    }
+
+    @Override
+    public Transaction transaction() {
+        return new BufferedTransaction(this, broker.topology, buffered, broker.settings.transactionBytesMax());
+    }
+
+    @Override
+    public void close() {
+        broker.connections.remove(this);
+        buffered.close();
+        queues.close();
+    }
+
+    /** Throws if the publish is refused whatever its destinations. The exchange is looked up only if the topology is current. */
+    void check(String exchange, QueueMessage message, List<String> moreKeys) {
+        if (guard.isRestricted()) requireWrite(exchange, message, moreKeys);
+        if (broker.topology.hasLease()) broker.routing.requireOpen(host, exchange);
+        broker.context.durable().checkSize(message.body().size(), message.sizeInBytes());
+        MessageHeaders.problem(message.headers()).ifPresent(problem -> {
+            throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
+        });
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    Login login() {
+        return guard.login();
+    }
+
+    long openedMillis() {
+        return openedMillis;
+    }
+
+    long publishedTotal() {
+        return published.sum();
+    }
+
+    boolean isBlocked() {
+        return isBlocked;
+    }
+
+    /** @param reason empty if the node is short of nothing */
+    void setAlarm(String reason) {
+        if (isBlocked != reason.isEmpty()) return;
+        isBlocked = !reason.isEmpty();
+        if (isBlocked) connection.blocked(reason);
+        else connection.unblocked();
+    }
+
+    private void requireWrite(String exchange, QueueMessage message, List<String> moreKeys) {
+        if (!exchange.equals(Exchange.DEFAULT)) guard.require("Publish", WRITE, QueueName.in(host, exchange));
+        else {
+            guard.require(
+                    "Publish",
+                    WRITE,
+                    HostQueues.clusterName(
+                            host, message.key() == null ? "" : message.key().toStringUtf8()));
+            for (String key : moreKeys) guard.require("Publish", WRITE, HostQueues.clusterName(host, key));
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package akkord.protocol.services.broker;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.exchange.Endpoint;
+import akkord.protocol.exchange.Exchange;
+import akkord.protocol.exchange.TopologyRules;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.field.MessageFields;
+import akkord.protocol.services.broker.core.Destination;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.services.queue.temporary.CombinedQueues;
+import com.google.common.base.Suppliers;
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Routes messages and stores their copies. It checks no rights. Call it within {@link TopologyCopy#whenCurrent}. Any thread. */
+final class MessageRouting {
+
+    private static final ByteString EXCHANGE_HEADER = ByteString.copyFromUtf8(MessageHeaders.EXCHANGE);
+
+    /** STOMP's subscribers of these exchanges read the plain topic of the same name. */
+    private static final Set<String> WITH_TOPIC = Set.of(Exchange.AMQ_TOPIC, Exchange.AMQ_DIRECT);
+
+    private final BrokerContext context;
+    private final TopologyCopy topology;
+    private final CombinedQueues queues;
+    private final TopicWriter topics;
+
+    MessageRouting(BrokerContext context, TopologyCopy topology, CombinedQueues queues) {
+        this.context = context;
+        this.topology = topology;
+        this.queues = queues;
+        this.topics = new TopicWriter(context);
+    }
+
+    /** @throws RefusedException if a client cannot publish to the exchange */
+    void requireOpen(String host, String name) {
+        Exchange exchange = topology.read(
+                        router -> Optional.ofNullable(router.topology().exchange(host, name)))
+                .orElseThrow(() -> TopologyRules.missing(host, Endpoint.exchange(name)));
+        if (exchange.internal())
+            throw TopologyRules.forbidden("cannot publish to internal exchange '" + name + "' in vhost '" + host + "'");
+    }
+
+    /** @param skips the destinations that get no copy */
+    List<CompletableFuture<Routed>> store(
+            String host, String exchange, QueueMessage published, List<String> moreKeys, Predicate<Endpoint> skips) {
+        QueueMessage message = withExchange(published, exchange);
+        MetadataImage image = context.metadata().image();
+        List<String> keys = new ArrayList<>(1 + moreKeys.size());
+        keys.add(message.key() == null ? "" : message.key().toStringUtf8());
+        keys.addAll(moreKeys);
+        Supplier<Map<String, @Nullable Object>> headers =
+                Suppliers.memoize(() -> MessageFields.of(message.headers()).headers());
+        Set<Destination> destinations = topology.read(
+                router -> router.route(host, exchange, keys, headers, instance -> instance.existsIn(image)));
+        List<CompletableFuture<Routed>> copies = new ArrayList<>(destinations.size());
+        for (Destination to : destinations)
+            if (!skips.test(to.endpoint())) copies.add(outcome(append(host, to, message)));
+        if (host.equals(QueueName.DEFAULT_HOST) && WITH_TOPIC.contains(exchange)) {
+            Endpoint own = Endpoint.topic(exchange);
+            if (!skips.test(own)
+                    && destinations.stream().noneMatch(to -> to.endpoint().equals(own)))
+                image.topic(exchange).ifPresent(topic -> copies.add(appendForSubscribers(topic, message)));
+        }
+        return copies;
+    }
+
+    /** Fails if a copy has failed, once all have completed. */
+    static CompletionStage<Routed> all(List<CompletableFuture<Routed>> copies) {
+        if (copies.size() == 1) return copies.get(0);
+        return CompletableFuture.allOf(copies.toArray(CompletableFuture[]::new))
+                .thenApply(done -> copies.stream().anyMatch(copy -> copy.join() == Routed.STORED)
+                        ? Routed.STORED
+                        : Routed.UNROUTABLE);
+    }
+
+    private CompletionStage<Void> append(String host, Destination to, QueueMessage message) {
+        String name = to.endpoint().name();
+        if (to.endpoint().kind() == Endpoint.Kind.TOPIC) return topics.append(name, OptionalInt.empty(), message);
+        if (QueueName.hasHost(name)) return failedFuture(TopologyRules.missing(host, to.endpoint()));
+        String queue = HostQueues.clusterName(host, name);
+        return to.instance() == null
+                ? queues.publish(queue, List.of(message))
+                : queues.publish(queue, to.instance(), List.of(message));
+    }
+
+    /**
+     * One partition for each node keeps a connection's messages in order across routing keys. This copy does not make a message routed,
+     * since the topic may have no subscriber, and it is left out if the topic does not take a message of this size.
+     */
+    private CompletableFuture<Routed> appendForSubscribers(TopicImage topic, QueueMessage message) {
+        OptionalInt partition =
+                OptionalInt.of(context.nodeId() % topic.partitions().size());
+        return outcome(topics.append(topic.name(), partition, message))
+                .thenApply(stored -> Routed.UNROUTABLE)
+                .exceptionallyCompose(failure -> CallFailure.of(failure).isTooLarge()
+                        ? completedFuture(Routed.UNROUTABLE)
+                        : failedFuture(failure));
+    }
+
+    /** A destination that has been deleted is no failure. */
+    private static CompletableFuture<Routed> outcome(CompletionStage<Void> written) {
+        return written.handle((done, failure) -> {
+                    if (failure == null) return Routed.STORED;
+                    if (CallFailure.of(failure).code() == Status.Code.NOT_FOUND) return Routed.UNROUTABLE;
+                    throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
+                })
+                .toCompletableFuture();
+    }
+
+    private static QueueMessage withExchange(QueueMessage message, String exchange) {
+        boolean hasHeader = false;
+        for (RecordHeader header : message.headers()) hasHeader |= header.name().equals(EXCHANGE_HEADER);
+        if (exchange.isEmpty() && !hasHeader) return message;
+        List<RecordHeader> headers = new ArrayList<>(message.headers());
+        if (hasHeader) headers.removeIf(header -> header.name().equals(EXCHANGE_HEADER));
+        if (!exchange.isEmpty()) headers.add(new RecordHeader(EXCHANGE_HEADER, ByteString.copyFromUtf8(exchange)));
+        return new QueueMessage(message.key(), message.body(), headers);
+    }
+}

@@ -1,0 +1,83 @@
+package akkord.protocol.services.broker.core;
+
+import akkord.protocol.exchange.ExchangeType;
+import akkord.protocol.exchange.HeaderMatch;
+import akkord.protocol.exchange.Link;
+import akkord.protocol.services.fanout.core.FilterSyntax;
+import akkord.protocol.services.fanout.core.FilterTrie;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The bindings of one exchange, arranged for its type. Not thread-safe. */
+final class BindingIndex {
+
+    private final ExchangeType type;
+
+    /** Of a direct exchange by their key; of a fanout exchange all under the empty key. */
+    private final Map<String, Set<Link>> byKey = new HashMap<>(2);
+
+    private final FilterTrie<Link> byPattern = new FilterTrie<>(FilterSyntax.AMQP);
+
+    /** The empty key has no word in AMQP, and one empty word in the trie. */
+    private final Set<Link> forEmptyKey = new LinkedHashSet<>(0);
+
+    private final Map<Link, HeaderMatch> byHeaders = new LinkedHashMap<>(0);
+
+    BindingIndex(ExchangeType type) {
+        this.type = type;
+    }
+
+    void add(Link link) {
+        String key = link.binding().key();
+        switch (type) {
+            case DIRECT, FANOUT ->
+                byKey.computeIfAbsent(exact(key), first -> new LinkedHashSet<>(2))
+                        .add(link);
+            case HEADERS -> byHeaders.put(link, HeaderMatch.of(link.binding().arguments()));
+            case TOPIC -> {
+                byPattern.add(key, link);
+                if (key.isEmpty() || FilterSyntax.AMQP.levels(key).stream().allMatch(FilterSyntax.AMQP.many()::equals))
+                    forEmptyKey.add(link);
+            }
+        }
+    }
+
+    void remove(Link link) {
+        String key = link.binding().key();
+        byKey.computeIfPresent(exact(key), (same, links) -> links.remove(link) && links.isEmpty() ? null : links);
+        byHeaders.remove(link);
+        byPattern.remove(key, link);
+        forEmptyKey.remove(link);
+    }
+
+    boolean isEmpty() {
+        return byKey.isEmpty() && byPattern.isEmpty() && byHeaders.isEmpty();
+    }
+
+    void match(List<String> keys, Supplier<Map<String, @Nullable Object>> headers, Consumer<Link> found) {
+        switch (type) {
+            case DIRECT, FANOUT ->
+                keys.forEach(key -> byKey.getOrDefault(exact(key), Set.of()).forEach(found));
+            case HEADERS ->
+                byHeaders.forEach((link, condition) -> {
+                    if (condition.matches(headers.get())) found.accept(link);
+                });
+            case TOPIC ->
+                keys.forEach(key -> {
+                    if (key.isEmpty()) forEmptyKey.forEach(found);
+                    else byPattern.match(key, found);
+                });
+        }
+    }
+
+    private String exact(String key) {
+        return type == ExchangeType.FANOUT ? "" : key;
+    }
+}

@@ -1,0 +1,94 @@
+package akkord.protocol.services.broker.core;
+
+import akkord.protocol.exchange.Endpoint;
+import akkord.protocol.exchange.Exchange;
+import akkord.protocol.exchange.ExchangeType;
+import akkord.protocol.exchange.Instance;
+import akkord.protocol.exchange.Link;
+import akkord.protocol.exchange.Topology;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A topology with indexes of its bindings, which finds the destinations of a message. Not thread-safe. */
+public final class Router {
+
+    private record Source(String host, String exchange) {}
+
+    private final Map<Source, BindingIndex> indexes = new HashMap<>();
+    private final Topology topology = new Topology(new Indexer());
+
+    /** Changes of the result reach the indexes. */
+    public Topology topology() {
+        return topology;
+    }
+
+    /**
+     * Visits each exchange once, whatever the paths to it, so cycles end. An exchange without a matching binding passes the message to
+     * its alternate exchange. Exchanges that do not exist route nothing.
+     *
+     * @param headers called only for a headers exchange
+     * @param exists false for a deleted queue or topic whose bindings are still listed
+     */
+    public Set<Destination> route(
+            String host,
+            String exchange,
+            List<String> keys,
+            Supplier<Map<String, @Nullable Object>> headers,
+            Predicate<Instance> exists) {
+        Set<Destination> destinations = new LinkedHashSet<>(2);
+        Set<String> visited = new HashSet<>(2);
+        Deque<String> next = new ArrayDeque<>(1);
+        List<Link> matched = new ArrayList<>(1);
+        for (String name = exchange; name != null; name = next.poll()) {
+            Exchange found = topology.exchange(host, name);
+            if (found == null || !visited.add(name)) continue;
+            if (name.equals(Exchange.DEFAULT))
+                keys.forEach(key -> destinations.add(new Destination(Endpoint.queue(key), null)));
+            BindingIndex index = indexes.get(new Source(host, name));
+            if (index != null) index.match(keys, headers, matched::add);
+            matched.removeIf(link -> link.instance() != null && !exists.test(link.instance()));
+            if (matched.isEmpty()) found.alternate().ifPresent(next::add);
+            for (Link link : matched) {
+                Endpoint to = link.binding().destination();
+                if (to.kind() == Endpoint.Kind.EXCHANGE) next.add(to.name());
+                else destinations.add(new Destination(to, link.instance()));
+            }
+            matched.clear();
+        }
+        return destinations;
+    }
+
+    private final class Indexer implements Topology.Listener {
+
+        @Override
+        public void added(Link link) {
+            Endpoint from = link.binding().source();
+            if (from.kind() != Endpoint.Kind.EXCHANGE) return;
+            ExchangeType type = Objects.requireNonNull(topology.exchange(link.host(), from.name()))
+                    .type();
+            indexes.computeIfAbsent(new Source(link.host(), from.name()), first -> new BindingIndex(type))
+                    .add(link);
+        }
+
+        @Override
+        public void removed(Link link) {
+            Endpoint from = link.binding().source();
+            if (from.kind() != Endpoint.Kind.EXCHANGE) return;
+            indexes.computeIfPresent(new Source(link.host(), from.name()), (source, index) -> {
+                index.remove(link);
+                return index.isEmpty() ? null : index;
+            });
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Matches messages with bindings. No Akka, I/O or clock. */
+@NullMarked
+package akkord.protocol.services.broker.core;
+
+import org.jspecify.annotations.NullMarked;

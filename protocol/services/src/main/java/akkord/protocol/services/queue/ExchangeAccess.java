@@ -1,0 +1,14 @@
+package akkord.protocol.services.queue;
+
+import akkord.protocol.exchange.Instance;
+import java.util.concurrent.CompletionStage;
+
+/** The exchanges as the queues of a node use them. Not for doors. Any thread. */
+public interface ExchangeAccess {
+
+    /** Routes a {@link DeadLetter} through the exchange that its header names. A letter that reaches no queue is discarded. */
+    CompletionStage<?> routeDeadLetter(String host, QueueMessage letter);
+
+    /** A temporary queue that has had bindings is gone. Does not block. */
+    void queueDeleted(Instance queue);
+}

@@ -1,0 +1,28 @@
+package akkord.protocol.services.queue.durable;
+
+import akkord.protocol.queue.DeathReason;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.queue.DeadLetter;
+import akkord.protocol.services.queue.ExchangeAccess;
+import akkord.protocol.services.queue.QueueMessage;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Writes the dead letters of durable queues to their dead-letter queue or exchange. Any thread. */
+record LetterWriter(QueueCatalog catalog, QueueWriter writer, Supplier<ExchangeAccess> exchanges) {
+
+    /** Fails if the dead-letter queue is missing or refuses the letter. */
+    CompletionStage<?> write(StoredQueue queue, QueueMessage message, DeathReason reason) {
+        QueueOptions options = queue.options();
+        Optional<QueueMessage> letter = DeadLetter.of(queue.info(), message, reason, System.currentTimeMillis());
+        if (letter.isEmpty() || !options.hasDeadLetters()) return CompletableFuture.completedFuture(null);
+        if (options.deadLetterExchange() != null)
+            return exchanges.get().routeDeadLetter(new QueueConfig(queue.name(), options).host(), letter.get());
+        return CompletableFuture.completedFuture(options.deadLetterQueue())
+                .thenCompose(target -> writer.append(catalog.require(target), List.of(letter.get())));
+    }
+}

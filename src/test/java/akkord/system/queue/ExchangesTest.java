@@ -1,0 +1,275 @@
+package akkord.system.queue;
+
+import static akkord.protocol.exchange.ExchangeType.DIRECT;
+import static akkord.protocol.exchange.ExchangeType.FANOUT;
+import static akkord.protocol.exchange.ExchangeType.TOPIC;
+import static akkord.protocol.services.client.BrokerFailure.Kind.ACCESS_REFUSED;
+import static akkord.protocol.services.client.BrokerFailure.Kind.FULL;
+import static akkord.protocol.services.client.BrokerFailure.Kind.NOT_FOUND;
+import static akkord.protocol.services.client.BrokerFailure.Kind.PRECONDITION_FAILED;
+import static akkord.protocol.services.client.BrokerFailure.Kind.RESOURCE_LOCKED;
+import static akkord.system.queue.Inbox.await;
+import static akkord.system.queue.TestConnection.assertFails;
+import static akkord.system.queue.TestConnection.message;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.exchange.Binding;
+import akkord.protocol.exchange.Endpoint;
+import akkord.protocol.exchange.Exchange;
+import akkord.protocol.queue.Deaths;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.field.FieldTable;
+import akkord.protocol.queue.field.MessageFields;
+import akkord.protocol.queue.field.Property;
+import akkord.protocol.queue.field.QueueArguments;
+import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.exchange.Transaction;
+import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.services.queue.Queues;
+import akkord.system.Eventually;
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Virtual hosts, exchanges and bindings on one real node, through the API that the doors use. */
+@Execution(ExecutionMode.SAME_THREAD)
+class ExchangesTest {
+
+    private static final Duration WITHIN = Duration.ofSeconds(90);
+    private static final Map<String, Object> PLAIN = Map.of();
+
+    private static EmbeddedNode node;
+
+    private TestConnection client = connect("/");
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        node = new EmbeddedNode(folder, Map.of());
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+    }
+
+    @Test
+    void aMessageReachesEachBoundQueueOnceWhateverThePaths() {
+        client.exchange("shop", TOPIC);
+        client.exchange("shop-all", FANOUT);
+        String durable = client.queue("Shop:Paid", true, PLAIN);
+        String temporary = client.queue("", false, PLAIN);
+        client.bind("shop", durable, "order.*");
+        client.bind("shop", durable, "#.paid");
+        client.bind(Endpoint.exchange("shop"), Endpoint.exchange("shop-all"), "order.#");
+        client.bind(Endpoint.exchange("shop-all"), Endpoint.exchange("shop"), "");
+        client.bind("shop-all", durable, "");
+        client.bind("shop-all", temporary, "");
+
+        assertThat(client.publish("shop", "order.paid", "1")).isEqualTo(Routed.STORED);
+        assertThat(client.publish("shop", "invoice.paid", "2")).isEqualTo(Routed.STORED);
+        assertThat(client.publish("shop", "invoice.sent", "3")).isEqualTo(Routed.UNROUTABLE);
+        assertThat(client.publish("", temporary, "4")).isEqualTo(Routed.STORED);
+        assertThat(client.publish("", "no such queue", "5")).isEqualTo(Routed.UNROUTABLE);
+
+        assertThat(client.ready(durable)).containsExactly("1", "2");
+        assertThat(client.ready(temporary)).containsExactly("1", "4");
+        QueueMessage first = await(client.queues.browse(durable, 0, 1)).get(0).message();
+        assertThat(MessageFields.of(first.headers()).text(Property.EXCHANGE)).isEqualTo("shop");
+        assertThat(first.key()).isEqualTo(ByteString.copyFromUtf8("order.paid"));
+    }
+
+    @Test
+    void refusalsHaveTheKindsOfAmqp() {
+        await(client.exchanges.declare(new Exchange("inner", DIRECT, true, false, true, FieldTable.EMPTY)));
+        String exclusive = await(client.queues.declare("", QueueArguments.options(false, true, false, PLAIN)))
+                .name();
+
+        assertThat(client.host.publish("absent", message("", "", PLAIN))).isCompletedExceptionally();
+        assertFails(
+                client.host.publish("absent", message("", "", PLAIN)), NOT_FOUND, "no exchange 'absent' in vhost '/'");
+        assertFails(client.host.publish("inner", message("", "", PLAIN)), ACCESS_REFUSED, "internal");
+        assertFails(client.exchanges.declare(Exchange.durable("inner", DIRECT)), PRECONDITION_FAILED, "'internal'");
+        assertFails(client.exchanges.declare(Exchange.durable("amq.mine", DIRECT)), ACCESS_REFUSED, "reserved");
+        assertFails(client.exchanges.bind(Binding.toQueue("", exclusive, "")), ACCESS_REFUSED, "default exchange");
+        assertFails(client.exchanges.bind(Binding.toQueue("inner", "absent", "")), NOT_FOUND, "absent");
+        assertFails(node.logIn("admin").virtualHost("absent", client), NOT_FOUND, "absent");
+        try (TestConnection other = connect("/")) {
+            assertFails(other.exchanges.bind(Binding.toQueue("inner", exclusive, "")), RESOURCE_LOCKED, "exclusive");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void bindingsAndAnAutoDeleteExchangeGoWithTheirQueue(boolean durable) {
+        String name = "short-lived-" + durable;
+        await(client.exchanges.declare(new Exchange(name, FANOUT, false, true, false, FieldTable.EMPTY)));
+        client.queue(name, durable, PLAIN);
+        client.bind(name, name, "");
+        client.bind("amq.direct", name, name);
+
+        await(client.queues.delete(name));
+        client.queue(name, durable, PLAIN);
+
+        assertThat(await(client.exchanges.find(name))).isEmpty();
+        assertThat(client.publish("amq.direct", name, "late")).isEqualTo(Routed.UNROUTABLE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aQueueThatIsDeletedThroughAnotherApiGetsNothingThroughItsOldBindings(boolean durable) {
+        String name = "replaced-" + durable;
+        await(client.exchanges.declare(new Exchange(name, FANOUT, false, true, false, FieldTable.EMPTY)));
+        client.queue(name, durable, PLAIN);
+        client.bind(name, name, "");
+        client.bind("amq.direct", name, name);
+
+        try (Queues plain = node.logIn("admin").queues()) {
+            await(plain.delete(name));
+        }
+        client.queue(name, durable, PLAIN);
+
+        assertThat(client.publish("amq.direct", name, "late")).isEqualTo(Routed.UNROUTABLE);
+        awaitDeletionOf(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRejectedMessageReturnsThroughARetryQueueWithItsHistory(boolean durable) throws Exception {
+        String work = "work-" + durable;
+        client.exchange(work, DIRECT);
+        client.queue(work, durable, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "retry-" + work));
+        client.queue(
+                "retry-" + work,
+                !durable,
+                Map.of("x-message-ttl", 1, "x-dead-letter-exchange", work, "x-dead-letter-routing-key", "again"));
+        client.bind(work, work, "first");
+        client.bind(work, work, "again");
+        Inbox inbox = new Inbox(client.queues, work, 1);
+
+        await(client.host.publish(work, message("first", "job", Map.of("tries", 3))));
+        inbox.next(Outcome.REJECT);
+        inbox.next(Outcome.REJECT);
+        QueueMessage third = inbox.next(Outcome.ACK).message();
+
+        Map<String, Object> headers = MessageFields.of(third.headers()).headers();
+        assertThat(third.key()).isEqualTo(ByteString.copyFromUtf8("again"));
+        assertThat(headers)
+                .containsEntry("tries", 3)
+                .containsEntry("x-first-death-queue", work)
+                .containsEntry("x-last-death-reason", "expired");
+        assertThat(Deaths.of(third.headers()))
+                .extracting(death ->
+                        List.of(death.queue(), death.reason(), death.count(), death.exchange(), death.routingKeys()))
+                .containsExactly(
+                        List.of("retry-" + work, "expired", 2L, "", List.of("retry-" + work)),
+                        List.of(work, "rejected", 2L, work, List.of("first")));
+    }
+
+    @Test
+    void aDeadLetterSkipsTheQueueThroughWhichItWouldCircle() throws Exception {
+        client.exchange("circle", FANOUT);
+        client.queue("circling", true, Map.of("x-message-ttl", 1, "x-dead-letter-exchange", "circle"));
+        client.queue("watching", false, PLAIN);
+        client.bind("circle", "circling", "");
+        client.bind("circle", "watching", "");
+
+        client.publish("", "circling", "once");
+
+        Eventually.holds("the dead letter is routed", WITHIN, () -> {
+            QueueCounts counts = await(client.queues.describe("circling")).counts();
+            return counts.deadTotal() > 0 && counts.deadLettersDue() == 0;
+        });
+        assertThat(await(client.queues.describe("circling")).counts().publishedTotal()).isEqualTo(1);
+        assertThat(client.ready("watching")).containsExactly("once");
+    }
+
+    @Test
+    void aTransactionStoresAndSettlesOnlyAtItsCommit() throws Exception {
+        client.queue("tx-in", true, PLAIN);
+        client.queue("tx-out", true, PLAIN);
+        client.queue("tx-full", false, Map.of("x-max-length", 0, "x-overflow", "reject-publish"));
+        client.publish("", "tx-in", "job");
+        Inbox inbox = new Inbox(client.queues, "tx-in", 1);
+        List<Long> held = List.of(inbox.next().id());
+        Transaction transaction = client.host.transaction();
+
+        transaction.publish("", message("tx-out", "rolled back", PLAIN), List.of());
+        transaction.settle(inbox.subscription, held, Outcome.ACK);
+        transaction.rollback();
+        transaction.publish("", message("tx-full", "refused", PLAIN), List.of());
+        transaction.settle(inbox.subscription, held, Outcome.ACK);
+        assertFails(transaction.commit(), FULL, "tx-full");
+        assertThat(await(client.queues.describe("tx-in")).counts().held()).isEqualTo(1);
+
+        transaction.publish("", message("tx-out", "result", PLAIN), List.of());
+        transaction.publish("", message("absent", "returned", PLAIN), List.of());
+        transaction.settle(inbox.subscription, held, Outcome.ACK);
+        assertThat(await(transaction.commit())).containsExactly(Routed.STORED, Routed.UNROUTABLE);
+
+        assertThat(client.ready("tx-out")).containsExactly("result");
+        assertThat(await(client.queues.describe("tx-in")).counts().acknowledgedTotal())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aBodyOfSixteenMebibytesPassesWithItsHeaders() throws Exception {
+        client.queue("large", true, PLAIN);
+        QueueMessage small = message("large", "", Map.of("name", "value"));
+        ByteString body = ByteString.copyFrom(new byte[16 << 20]);
+
+        await(client.host.publish("", new QueueMessage(small.key(), body, small.headers())));
+
+        assertThat(new Inbox(client.queues, "large", 1)
+                        .next(Outcome.ACK)
+                        .message()
+                        .body()
+                        .size())
+                .isEqualTo(body.size());
+        assertFails(
+                client.host.publish(
+                        "", new QueueMessage(small.key(), body.concat(ByteString.copyFromUtf8("!")), List.of())),
+                PRECONDITION_FAILED,
+                "message-bytes-max");
+    }
+
+    @Test
+    void aRestartKeepsTheBindingsOfDurableQueuesAndDropsThoseOfTemporaryOnes() {
+        client.exchange("lasting", FANOUT);
+        await(client.exchanges.declare(new Exchange("passing", FANOUT, true, true, false, FieldTable.EMPTY)));
+        client.bind("lasting", client.queue("lasting", true, PLAIN), "");
+        client.bind("passing", client.queue("passing", false, PLAIN), "");
+
+        node.close();
+        node.start();
+        client = connect("/");
+
+        assertThat(client.publish("lasting", "", "after")).isEqualTo(Routed.STORED);
+        assertThat(client.ready("lasting")).containsExactly("after");
+        awaitDeletionOf("passing");
+    }
+
+    private void awaitDeletionOf(String exchange) {
+        Eventually.holds("the exchange is deleted", WITHIN, () -> await(client.exchanges.find(exchange)).isEmpty());
+    }
+
+    private static TestConnection connect(String host) {
+        return new TestConnection(node.logIn("admin"), host);
+    }
+}
