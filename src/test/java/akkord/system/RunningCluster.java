@@ -83,11 +83,15 @@ final class RunningCluster implements AutoCloseable {
         return cluster.startAll();
     }
 
-    /** Node N serves STOMP on {@code firstPort} + N - 1. */
+    /** Node N serves STOMP on {@code firstPort} + N - 1, and AMQP on that port + {@code count}. */
     static RunningCluster withStomp(Path folder, int count, int firstPort, String... options) {
         RunningCluster cluster = new RunningCluster(folder);
         for (int index = 0; index < count; index++)
-            cluster.add(Stream.concat(Stream.of(options), Stream.of("--stomp-port=" + (firstPort + index)))
+            cluster.add(Stream.concat(
+                            Stream.of(options),
+                            Stream.of(
+                                    "--stomp-port=" + (firstPort + index),
+                                    "--amqp-port=" + (firstPort + count + index)))
                     .toArray(String[]::new));
         return cluster.startAll();
     }

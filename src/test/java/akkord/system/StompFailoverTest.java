@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Durable queues and a topic on three nodes, under the load of STOMP clients: node 1 is killed, node 2 is frozen, and node 1 is
+ * Durable queues and a topic on three nodes, under the load of STOMP and AMQP clients: node 1 is killed, node 2 is frozen, and node 1 is
  * stopped. A consumer on node 3 holds a message of several queues all the while.
  */
 @Tag("faults")
@@ -22,7 +22,7 @@ class StompFailoverTest {
     private static final int HELD_QUEUES = 4;
     private static final Duration WITHIN = Duration.ofSeconds(180);
 
-    private final int firstPort = Ports.freeInARow(NODES);
+    private final int firstPort = Ports.freeInARow(2 * NODES);
 
     @Test
     void confirmedMessagesAreDeliveredToOneConsumerAtATimeAndNeverAfterTheirAck(
@@ -38,15 +38,19 @@ class StompFailoverTest {
                 StompClient rival = connect(3);
                 StompClient follower = connect(3).subscribe(QueueLoad.TOPIC);
                 StompClient frozen = connect(2);
+                AmqpLoad amqp = new AmqpLoad(firstPort + NODES, NODES);
                 QueueLoad load = new QueueLoad(firstPort, NODES)) {
             Received[] held = new Received[HELD_QUEUES];
             for (int queue = 0; queue < HELD_QUEUES; queue++) held[queue] = hold(holder, rival, "held-" + queue);
             hold(frozen, rival, "of-the-frozen-node");
             load.start();
+            amqp.start();
             load.awaitProgress();
+            amqp.awaitProgress();
 
             cluster.node(1).kill9();
             load.awaitProgress();
+            amqp.awaitProgress();
             cluster.node(1).restart();
 
             awaitSpare(cluster, 2);
@@ -55,6 +59,7 @@ class StompFailoverTest {
             assertThat(takenOver.body()).isEqualTo("of-the-frozen-node");
             assertThat(takenOver.header("redelivered")).isEqualTo("true");
             load.awaitProgress();
+            amqp.awaitProgress();
             load.excuseConnectionsTo(2);
             RunningCluster.signal(cluster.node(2), "CONT");
 
@@ -64,12 +69,14 @@ class StompFailoverTest {
                 assertThat(idle.read().body()).contains("the node is stopping");
             }
             load.awaitProgress();
+            amqp.awaitProgress();
 
             for (Received message : held) holder.ack(message);
             rival.send("/queue/of-the-frozen-node", "the end");
             assertThat(rival.message().body()).as("the rival's next message").isEqualTo("the end");
             load.endAndCheck(follower);
-            System.out.println(load);
+            amqp.endAndCheck();
+            System.out.println(load + "; " + amqp);
         }
     }
 
