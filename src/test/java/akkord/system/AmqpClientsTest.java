@@ -8,8 +8,13 @@ import akkord.system.kafka.ClientProcess;
 import akkord.system.kafka.Debian;
 import akkord.system.kafka.NodePackages;
 import akkord.system.kafka.Ran;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +95,37 @@ class AmqpClientsTest {
                     .isTrue();
         } finally {
             spring.destroyForcibly();
+        }
+    }
+
+    @Test
+    void aPublisherIsBlockedWhileTheDiskIsNearlyFull(@TempDir Path folder) throws Exception {
+        int port = Ports.free();
+        try (SmallDisk disk = SmallDisk.at(folder.resolve("disk"), 160);
+                RunningNode own = RunningNode.start(
+                        folder.resolve("disk/node"),
+                        "--amqp-port=" + port,
+                        "-Dakkord.exchanges.disk-free-min=80m",
+                        "-Dakkord.exchanges.alarm-interval=50ms");
+                Connection connection = Rabbit.factory(port).newConnection()) {
+            List<String> notices = new CopyOnWriteArrayList<>();
+            connection.addBlockedListener(notices::add, () -> notices.add("unblocked"));
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("jobs", true, false, false, null);
+            AtomicInteger sent = new AtomicInteger();
+
+            disk.take(81);
+            Eventually.holds("the publisher is blocked", Rabbit.WITHIN, () -> {
+                Rabbit.send(channel, "", "jobs", "" + sent.incrementAndGet());
+                return !notices.isEmpty();
+            });
+            try (Connection other = Rabbit.factory(port).newConnection()) {
+                assertThat(other.createChannel().messageCount("jobs")).isLessThan(sent.get());
+            }
+            disk.free();
+
+            assertThat(channel.messageCount("jobs")).as(own.logTail()).isEqualTo(sent.get());
+            assertThat(notices).containsExactly("low on disk", "unblocked");
         }
     }
 

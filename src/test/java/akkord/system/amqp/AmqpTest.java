@@ -173,6 +173,20 @@ class AmqpTest {
     }
 
     @Test
+    void aPublisherWithoutConfirmsLearnsThatItsTemporaryQueueIsOutOfMemory() throws Exception {
+        channel.queueDeclare(name, false, true, false, null);
+
+        assertThat(refusal(connection, own -> {
+                    for (int mebibytes = 0; mebibytes < 18; mebibytes++)
+                        own.basicPublish("", name, null, new byte[1 << 20]);
+                }))
+                .startsWith("406")
+                .contains("queue-size-max");
+
+        channel.queueDelete(name);
+    }
+
+    @Test
     void thePrefetchCanBeRaisedForARunningConsumer() throws Exception {
         durable(name, Map.of());
         send(channel, "", name, "1", "2", "3", "4");

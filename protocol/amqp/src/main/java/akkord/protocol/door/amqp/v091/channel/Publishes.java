@@ -23,14 +23,22 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The publishes of a channel: those in flight, their returns and confirms, and those of its transaction. Event loop only. */
 final class Publishes {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Publishes.class);
+
+    /** The setting that the refusal of a temporary queue names when the node's limit, not the queue's, is reached. */
+    private static final String TEMPORARY_QUEUE_LIMIT = "akkord.temporary-queues.queue-size-max";
 
     /** @param mandatory the command, if the message must be returned when it is unroutable */
     private record InFlight(
             CompletableFuture<Routed> result,
             long heapBytes,
+            boolean isToDefaultExchange,
             @Nullable Command mandatory) {}
 
     private final ChannelContext channel;
@@ -46,6 +54,8 @@ final class Publishes {
     private boolean awaitsFirst;
     /** A later confirm could cover the refused message, so none is sent. */
     private boolean hasRefused;
+
+    private boolean hasWarned;
 
     Publishes(ChannelContext channel) {
         this.channel = channel;
@@ -69,8 +79,9 @@ final class Publishes {
         CompletableFuture<Routed> result =
                 session.host().publish(request.exchange(), message, moreKeys).toCompletableFuture();
         Throwable failure = Failures.causeOf(result);
-        if (failure != null) throwIfReportable(BrokerFailure.of(failure));
-        inFlight.add(new InFlight(result, command.heapBytes(), mandatory));
+        if (failure != null) tolerate(failure, request.exchange().isEmpty());
+        inFlight.add(
+                new InFlight(result, command.heapBytes(), request.exchange().isEmpty(), mandatory));
         session.window().started(command.heapBytes());
     }
 
@@ -92,11 +103,22 @@ final class Publishes {
         throw PRECONDITION_FAILED.because("consume from " + Consumers.DIRECT_REPLY_TO + " on this channel first");
     }
 
-    /** A full queue drops a message without confirms, as in RabbitMQ. No other failure goes unreported. */
-    private void throwIfReportable(BrokerFailure failure) {
-        boolean isNack = channel.state().mode() == ChannelState.Mode.CONFIRM
-                && (failure.kind() == BrokerFailure.Kind.UNAVAILABLE || failure.kind() == BrokerFailure.Kind.INTERNAL);
-        if (!isNack && failure.kind() != BrokerFailure.Kind.FULL) throw Failures.of(failure);
+    /**
+     * Throws unless a nack reports the failure, or the message may be dropped. Without confirms it is dropped at a queue's own maximum
+     * length, as in RabbitMQ, and at an exchange's subscriber that is out of memory, which must not stop the publisher.
+     */
+    private void tolerate(Throwable cause, boolean isToDefaultExchange) {
+        BrokerFailure failure = BrokerFailure.of(cause);
+        AmqpException error = Failures.of(failure);
+        boolean isFull = failure.kind() == BrokerFailure.Kind.FULL;
+        boolean mayPass =
+                failure.kind() == BrokerFailure.Kind.UNAVAILABLE || failure.kind() == BrokerFailure.Kind.INTERNAL;
+        if (channel.state().mode() == ChannelState.Mode.CONFIRM && (isFull || mayPass)) return;
+        if (!isFull) throw error;
+        if (!failure.message().contains(TEMPORARY_QUEUE_LIMIT)) return;
+        if (isToDefaultExchange) throw error;
+        if (!hasWarned) LOG.warn("dropping messages of an AMQP publisher without confirms: {}", error.getMessage());
+        hasWarned = true;
     }
 
     /** Sends the returns and confirms of the publishes that are complete, in their order. */
@@ -123,7 +145,7 @@ final class Publishes {
         try {
             if (failure == null)
                 returnIfUnroutable(publish.mandatory(), publish.result().join());
-            else throwIfReportable(BrokerFailure.of(failure));
+            else tolerate(failure, publish.isToDefaultExchange());
             if (channel.state().mode() == ChannelState.Mode.CONFIRM) confirms.add(failure == null);
         } catch (AmqpException refused) {
             hasRefused = true;
