@@ -196,7 +196,8 @@ class ExchangesTest {
             QueueCounts counts = await(client.queues.describe("circling")).counts();
             return counts.deadTotal() > 0 && counts.deadLettersDue() == 0;
         });
-        assertThat(await(client.queues.describe("circling")).counts().publishedTotal()).isEqualTo(1);
+        assertThat(await(client.queues.describe("circling")).counts().publishedTotal())
+                .isEqualTo(1);
         assertThat(client.ready("watching")).containsExactly("once");
     }
 
@@ -266,7 +267,8 @@ class ExchangesTest {
     }
 
     private void awaitDeletionOf(String exchange) {
-        Eventually.holds("the exchange is deleted", WITHIN, () -> await(client.exchanges.find(exchange)).isEmpty());
+        Eventually.holds("the exchange is deleted", WITHIN, () -> await(client.exchanges.find(exchange))
+                .isEmpty());
     }
 
     private static TestConnection connect(String host) {

@@ -10,7 +10,8 @@ import akkord.protocol.metadata.NodeStatus;
  *
  * @param owner the id of the topic, or for a temporary queue the incarnation of its node
  * @param node the node of a temporary queue; {@link #NO_NODE} otherwise
- * @param number the id of a temporary queue on its node
+ * @param number the id of a temporary queue on its node. For a topic that is the source of a binding, a random number that tells
+ *     the binding from an earlier one
  */
 public record Instance(String owner, int node, long number) {
 

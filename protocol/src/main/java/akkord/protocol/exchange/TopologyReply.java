@@ -22,8 +22,10 @@ public sealed interface TopologyReply extends TopologyMessage {
      * @param log identifies the list. Each list begins with an empty topology, so a node that gets a new one starts a new copy
      * @param next the position after these changes
      * @param leaseMillis how long the node may route with its copy, from when it sent the request; 0 if more changes follow
+     * @param forwards whether this node is the one that forwards the records of bound topics
      */
-    record Changes(long log, int next, List<TopologyChange> changes, long leaseMillis) implements TopologyReply {}
+    record Changes(long log, int next, List<TopologyChange> changes, long leaseMillis, boolean forwards)
+            implements TopologyReply {}
 
     record Refused(Refusal why) implements TopologyReply {}
 }

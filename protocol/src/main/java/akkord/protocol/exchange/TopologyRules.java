@@ -15,6 +15,8 @@ import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.field.FieldTable;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Decides whether a change of the topology is allowed, and whether it changes anything. Refusals are {@link RefusedException}s. */
@@ -134,7 +136,13 @@ public final class TopologyRules {
             if (end.equals(binding.source()) && exchange.type() == ExchangeType.HEADERS)
                 HeaderMatch.of(binding.arguments());
         }
-        return !topology.linksFrom(link.host(), binding.source()).contains(link);
+        Set<Link> existing = topology.linksFrom(link.host(), binding.source());
+        if (binding.source().kind() != Endpoint.Kind.TOPIC) return !existing.contains(link);
+        String topic = Objects.requireNonNull(link.instance()).owner();
+        return existing.stream()
+                .noneMatch(other -> other.binding().equals(binding)
+                        && other.instance() != null
+                        && other.instance().owner().equals(topic));
     }
 
     private static void checkExchange(String host, Exchange exchange) {

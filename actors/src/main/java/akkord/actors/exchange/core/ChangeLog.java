@@ -47,12 +47,12 @@ final class ChangeLog {
         return changes.size() - baseSize > Math.max(laterChangesMax, baseSize);
     }
 
-    TopologyReply.Changes next(TopologyRequest.Follow node, long leaseMillis) {
+    TopologyReply.Changes next(TopologyRequest.Follow node, long leaseMillis, boolean forwards) {
         int from = node.log() == id ? node.position() : 0;
         int to = from;
         for (long bytes = 0; to < changes.size() && bytes < PAGE_BYTES_MAX; to++)
             bytes += Topology.heapBytes(changes.get(to));
         return new TopologyReply.Changes(
-                id, to, List.copyOf(changes.subList(from, to)), to == changes.size() ? leaseMillis : 0);
+                id, to, List.copyOf(changes.subList(from, to)), to == changes.size() ? leaseMillis : 0, forwards);
     }
 }

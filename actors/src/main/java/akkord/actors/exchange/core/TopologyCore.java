@@ -178,7 +178,8 @@ public final class TopologyCore {
 
     private void answer(Poll poll) {
         Follow request = poll.request;
-        TopologyReply.Changes changes = log().next(request, limits.leaseMillis());
+        String oldest = followers.keySet().stream().findFirst().orElse(request.process());
+        TopologyReply.Changes changes = log().next(request, limits.leaseMillis(), oldest.equals(request.process()));
         if (changes.leaseMillis() > 0 && !followers.containsKey(request.process()))
             emit(new FollowerJoined(request.process(), request.node(), request.imageVersion()));
         reply(poll.to, changes);

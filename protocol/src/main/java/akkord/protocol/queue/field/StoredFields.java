@@ -43,6 +43,8 @@ final class StoredFields {
     private static final Map<String, Property> STOMP_ALIASES =
             Map.of("priority", Property.PRIORITY, "expiration", Property.TTL);
 
+    private static final String STOMP_REPLY_QUEUE = "/reply-queue/";
+
     private StoredFields() {}
 
     static List<RecordHeader> write(MessageFields fields) {
@@ -115,6 +117,8 @@ final class StoredFields {
         Object value = value(property.isOfAnyType() ? storedType : property.type(), bytes);
         if (value == null || !(property.isOfAnyType() || FieldType.of(value) == property.type())) return false;
         if (property == Property.PRIORITY) value = Math.max(0, Math.min(255, (Integer) value));
+        if (property == Property.REPLY_TO && value instanceof String to && to.startsWith(STOMP_REPLY_QUEUE))
+            value = to.substring(STOMP_REPLY_QUEUE.length());
         into.properties().put(property, value);
         return true;
     }

@@ -11,9 +11,11 @@ import akkord.protocol.exchange.Instance;
 import akkord.protocol.exchange.Topology;
 import akkord.protocol.exchange.TopologyChange;
 import akkord.protocol.exchange.TopologyRules;
+import akkord.protocol.metrics.Family;
 import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.services.broker.core.Router;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.Routed;
@@ -29,25 +31,25 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Predicate;
 
 /** The virtual hosts and exchanges as one node serves them. Any thread. */
 public final class Broker implements ExchangeAccess {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
     final BrokerContext context;
     final ExchangeSettings settings;
     final TopologyCopy topology;
     final MessageRouting routing;
     final OpenConnections connections;
+    final TopicForwarders forwarders = new TopicForwarders(this);
 
     /** The node's own access. */
     final CombinedQueues queues;
 
     /** The removals of bindings that this node's deleted queues have started. */
     private final Set<CompletableFuture<?>> removals = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isStopping;
 
     public Broker(BrokerContext context) {
         this.context = context;
@@ -57,6 +59,11 @@ public final class Broker implements ExchangeAccess {
         routing = new MessageRouting(context, topology, queues);
         connections = new OpenConnections(context, settings);
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(context.system());
+        shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "topic forwarders", () -> {
+            isStopping = true;
+            forwarders.stop();
+            return completedFuture(Done.getInstance());
+        });
         shutdown.addTask(CoordinatedShutdown.PhaseServiceStop(), "exchanges", () -> topology.stop()
                 .thenApply(left -> Done.getInstance()));
     }
@@ -71,21 +78,33 @@ public final class Broker implements ExchangeAccess {
         });
     }
 
-    /** A letter with several destinations is repeated only after a retriable failure, because all of them then get it again. */
     @Override
     public CompletionStage<?> routeDeadLetter(String host, QueueMessage letter) {
         String exchange =
                 MessageHeaders.text(letter.headers(), MessageHeaders.EXCHANGE).orElse(Exchange.DEFAULT);
+        return forward(
+                host,
+                exchange,
+                letter,
+                DeadLetter.copyKeys(letter),
+                to -> to.kind() == Endpoint.Kind.QUEUE && Deaths.isCycle(letter.headers(), to.name()));
+    }
+
+    /** This node's metrics. */
+    public List<Family> report() {
+        return BrokerMetrics.report(connections.all(), routing, topology.read(router -> router.topology()
+                .heapBytes()));
+    }
+
+    /**
+     * Publishes for the node itself. With several destinations only a retriable failure counts, because the caller then repeats the message
+     * for all of them.
+     */
+    CompletionStage<Routed> forward(
+            String host, String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
         return topology.whenCurrent(() -> {
-            List<CompletableFuture<Routed>> copies = routing.store(
-                    host,
-                    exchange,
-                    letter,
-                    DeadLetter.copyKeys(letter),
-                    to -> to.kind() == Endpoint.Kind.QUEUE && Deaths.isCycle(letter.headers(), to.name()));
-            if (copies.size() > 1)
-                copies.replaceAll(
-                        copy -> copy.exceptionallyCompose(failure -> droppedUnlessRetriable(exchange, failure)));
+            List<CompletableFuture<Routed>> copies = routing.store(host, exchange, message, moreKeys, skips);
+            if (copies.size() > 1) copies.replaceAll(copy -> copy.exceptionallyCompose(this::droppedUnlessRetriable));
             return MessageRouting.all(copies);
         });
     }
@@ -130,14 +149,14 @@ public final class Broker implements ExchangeAccess {
                 .completeOnTimeout(null, settings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void afterRenewal() {
+    private void afterRenewal(boolean forwards) {
         connections.closeUnless(this::hasHost);
+        forwarders.follow(topology.read(Router::linksFromTopics), forwards && !isStopping);
     }
 
-    private static CompletionStage<Routed> droppedUnlessRetriable(String exchange, Throwable failure) {
-        CallFailure why = CallFailure.of(failure);
-        if (why.isRetriable()) return failedFuture(failure);
-        LOG.debug("dropped a copy of a dead letter for the exchange \"{}\": {}", exchange, why.getMessage());
+    private CompletionStage<Routed> droppedUnlessRetriable(Throwable failure) {
+        if (CallFailure.of(failure).isRetriable()) return failedFuture(failure);
+        routing.dropped.increment();
         return completedFuture(Routed.UNROUTABLE);
     }
 }

@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /** The exchanges and bindings of a virtual host, under one client's rights. ACLs name an exchange as they name a queue. Any thread. */
@@ -146,29 +147,41 @@ final class HostExchanges implements Exchanges {
         Endpoint end = binding.source().kind() == Endpoint.Kind.TOPIC ? binding.source() : binding.destination();
         return switch (end.kind()) {
             case EXCHANGE -> completedFuture(Optional.empty());
-            case TOPIC -> completedFuture(end).thenApply(topic -> Optional.of(plainTopic(topic)));
+            case TOPIC ->
+                completedFuture(end).thenApply(topic -> Optional.of(plainTopic(topic, topic.equals(binding.source()))));
             case QUEUE ->
                 queues.instanceToBind(HostQueues.clusterName(host, end.name())).thenApply(Optional::of);
         };
     }
 
-    private Instance plainTopic(Endpoint end) {
+    private Instance plainTopic(Endpoint end, boolean isSource) {
         TopicImage topic =
                 broker.context.metadata().image().topic(end.name()).orElseThrow(() -> TopologyRules.missing(host, end));
         if (topic.config().containsKey(QueueConfig.KEY) || end.name().startsWith("__"))
             throw new RefusedException(
                     ErrorCode.INVALID_CONFIG,
                     end + " is a queue or an internal topic, and cannot be bound as a plain topic");
-        return Instance.of(topic.id());
+        return new Instance(
+                topic.id().toString(),
+                Instance.NO_NODE,
+                isSource ? ThreadLocalRandom.current().nextLong() : 0);
     }
 
     /** A temporary queue that was deleted while the binding was on its way has already removed its other bindings. */
     private CompletionStage<Void> afterBind(Link link) {
+        if (link.binding().source().kind() == Endpoint.Kind.TOPIC) return awaitForwarding(link.binding());
         Instance bound = link.instance();
         if (bound == null || bound.node() == Instance.NO_NODE) return completedFuture(null);
         return unlessMissing(instance(link.binding()))
                 .thenCompose(
                         now -> now.equals(Optional.of(bound)) ? completedFuture(null) : broker.removeBindings(bound));
+    }
+
+    private CompletionStage<Void> awaitForwarding(Binding binding) {
+        return broker.read(topology -> topology.links(new TopologyChange.Unbind(host, binding)))
+                .thenCompose(links -> links.isEmpty()
+                        ? completedFuture(null)
+                        : broker.forwarders.awaitStart(links.get(links.size() - 1)));
     }
 
     private static CompletionStage<Optional<Instance>> unlessMissing(CompletionStage<Optional<Instance>> found) {

@@ -77,7 +77,7 @@ final class HostSession implements VirtualHost {
             published.increment();
             CompletionStage<Void> allowed = guard.use(QuotaKind.PRODUCER_BYTE_RATE, message::sizeInBytes);
             return MessageRouting.all(broker.routing.store(host, exchange, message, moreKeys, to -> false))
-                    .thenCombine(allowed, (routed, paused) -> routed);
+                    .thenCombine(allowed, (routed, paused) -> counted(routed));
         });
     }
 
@@ -139,6 +139,12 @@ final class HostSession implements VirtualHost {
         isBlocked = !reason.isEmpty();
         if (isBlocked) connection.blocked(reason);
         else connection.unblocked();
+    }
+
+    private Routed counted(Routed routed) {
+        broker.routing.published.increment();
+        if (routed == Routed.UNROUTABLE) broker.routing.unroutable.increment();
+        return routed;
     }
 
     private void requireWrite(String exchange, QueueMessage message, List<String> moreKeys) {

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,12 @@ final class MessageRouting {
 
     /** STOMP's subscribers of these exchanges read the plain topic of the same name. */
     private static final Set<String> WITH_TOPIC = Set.of(Exchange.AMQ_TOPIC, Exchange.AMQ_DIRECT);
+
+    final LongAdder published = new LongAdder();
+    final LongAdder unroutable = new LongAdder();
+
+    /** Copies of dead letters and forwarded records that a queue has refused, and that are not repeated. */
+    final LongAdder dropped = new LongAdder();
 
     private final BrokerContext context;
     private final TopologyCopy topology;
@@ -65,8 +72,8 @@ final class MessageRouting {
 
     /** @param skips the destinations that get no copy */
     List<CompletableFuture<Routed>> store(
-            String host, String exchange, QueueMessage published, List<String> moreKeys, Predicate<Endpoint> skips) {
-        QueueMessage message = withExchange(published, exchange);
+            String host, String exchange, QueueMessage sent, List<String> moreKeys, Predicate<Endpoint> skips) {
+        QueueMessage message = withExchange(sent, exchange);
         MetadataImage image = context.metadata().image();
         List<String> keys = new ArrayList<>(1 + moreKeys.size());
         keys.add(message.key() == null ? "" : message.key().toStringUtf8());

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class TopologyCopy {
 
     private final BrokerContext context;
     private final ExchangeSettings settings;
-    private final Runnable onReply;
+    private final Consumer<Boolean> onRenewal;
 
     // Guarded by this.
     private final Deque<Waiter> waiters = new ArrayDeque<>();
@@ -54,11 +55,11 @@ final class TopologyCopy {
     private long log;
     private int position;
 
-    /** @param onReply called after each renewal of the lease */
-    TopologyCopy(BrokerContext context, ExchangeSettings settings, Runnable onReply) {
+    /** @param onRenewal called after each renewal of the lease, with whether this node is to forward the records of topics */
+    TopologyCopy(BrokerContext context, ExchangeSettings settings, Consumer<Boolean> onRenewal) {
         this.context = context;
         this.settings = settings;
-        this.onReply = onReply;
+        this.onRenewal = onRenewal;
     }
 
     /** Runs {@code call} at once if the copy has a lease, and otherwise when it has one again. Calls keep their order. Never throws. */
@@ -171,7 +172,8 @@ final class TopologyCopy {
         return awaitImage(imageVersion)
                 .thenRunAsync(
                         () -> renew(changed, sentNanos + TimeUnit.MILLISECONDS.toNanos(reply.leaseMillis())),
-                        context.executor());
+                        context.executor())
+                .thenRun(() -> onRenewal.accept(reply.forwards()));
     }
 
     private CompletionStage<?> awaitImage(long version) {
@@ -193,7 +195,6 @@ final class TopologyCopy {
             leaseEndNanos = endNanos;
         }
         for (Waiter next = nextWaiter(); next != null; next = nextWaiter()) next.call.run();
-        onReply.run();
     }
 
     private synchronized @Nullable Waiter nextWaiter() {

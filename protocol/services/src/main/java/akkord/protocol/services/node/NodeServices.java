@@ -11,6 +11,8 @@ import akkord.protocol.grpc.v1.Balance;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterClient;
 import akkord.protocol.grpc.v1.Consumer;
+import akkord.protocol.grpc.v1.ExchangeAdmin;
+import akkord.protocol.grpc.v1.ExchangeAdminClient;
 import akkord.protocol.grpc.v1.Features;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
@@ -30,6 +32,7 @@ import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metrics.Reporter;
 import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Caller;
@@ -48,6 +51,7 @@ import akkord.protocol.services.backup.BackupsService;
 import akkord.protocol.services.balance.BalanceService;
 import akkord.protocol.services.broker.Broker;
 import akkord.protocol.services.broker.BrokerContext;
+import akkord.protocol.services.broker.ExchangeAdminService;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.Clients;
@@ -116,6 +120,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,6 +145,7 @@ public final class NodeServices {
     private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
     private final Supplier<Broker> broker;
+    private volatile Reporter exchangeMetrics = List::of;
 
     /** Each method of a service needs a row in {@link MethodRights}. */
     public NodeServices(ActorSystem<?> system, DoorContext context) {
@@ -167,7 +173,7 @@ public final class NodeServices {
         Supplier<Queues> allQueues =
                 Suppliers.memoize(() -> temporaryQueues.get().open());
         GuardContext guards = guards(system, context, settings);
-        broker = Suppliers.memoize(() -> new Broker(new BrokerContext(
+        broker = Suppliers.memoize(() -> withMetrics(new Broker(new BrokerContext(
                 system,
                 context.nodeId(),
                 context.metadata(),
@@ -176,7 +182,9 @@ public final class NodeServices {
                 this::ownClient,
                 guards,
                 context.folders(),
-                durableSettings(system, settings))));
+                durableSettings(system, settings)))));
+        Supplier<PeerClients<ExchangeAdminClient>> exchangePeers = Suppliers.memoize(
+                () -> new PeerClients<>(context.peers(system), ExchangeAdminClient::create, channel -> channel));
         monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
         sql = new LazySql(system, context, creation, this::client);
         List<Service<?>> all = new ArrayList<>(List.of(
@@ -190,6 +198,12 @@ public final class NodeServices {
                 new Service<>(Schemas.name, Schemas.class, schemas(system, context)),
                 new Service<>(Groups.name, Groups.class, groups),
                 new Service<>(QueueAdmin.name, QueueAdmin.class, new QueueAdminService(allQueues)),
+                Service.perCaller(
+                        ExchangeAdmin.name,
+                        ExchangeAdmin.class,
+                        caller -> new ExchangeAdminService(broker, caller.login(), node -> exchangePeers
+                                .get()
+                                .of(node))),
                 new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
                 new Service<>(Consumer.name, Consumer.class, consumer),
                 new Service<>(Security.name, Security.class, security(system, context, settings)),
@@ -315,6 +329,11 @@ public final class NodeServices {
     /** Checks no rights. Built at the first call, so that a node without queues loads none of their classes. */
     public DurableQueues durableQueues() {
         return durableQueues.get();
+    }
+
+    private Broker withMetrics(Broker created) {
+        exchangeMetrics = created::report;
+        return created;
     }
 
     private ExchangeAccess exchanges() {
@@ -480,7 +499,7 @@ public final class NodeServices {
                 system.settings().config().getConfig("akkord.metrics")));
     }
 
-    private static MonitorService monitor(
+    private MonitorService monitor(
             ActorSystem<?> system, DoorContext context, GroupsService groups, Supplier<QueueMetrics> queues) {
         PeerClients<MonitorClient> peers = new PeerClients<>(
                 context.peers(system),
@@ -500,7 +519,9 @@ public final class NodeServices {
                         peers::of,
                         system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
                         MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))),
-                () -> queues.get().report());
+                () -> queues.get().report().thenApply(families -> Stream.concat(
+                                families.stream(), exchangeMetrics.report().stream())
+                        .toList()));
     }
 
     private static Query queries(ActorSystem<?> system, DoorContext context, LeaderReads leaders) {

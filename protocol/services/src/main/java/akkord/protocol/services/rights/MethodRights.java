@@ -122,6 +122,17 @@ public final class MethodRights {
             row("QueueAdmin/Purge").needs(READ, TOPIC, queue(PurgeQueueRequest::getName)),
             row("QueueAdmin/Delete").checks(QueueRights::delete).mutates(QueueRights::deletedPartitions),
             row("Peers/TemporaryQueues").openTo(Audience.NODES),
+            // exchanges
+            row("ExchangeAdmin/CreateHost").needsOnCluster(ALTER),
+            row("ExchangeAdmin/ListHosts").needsOnCluster(DESCRIBE),
+            row("ExchangeAdmin/DeleteHost").needsOnCluster(ALTER),
+            row("ExchangeAdmin/Create").needsOnCluster(ALTER),
+            row("ExchangeAdmin/List").needsOnCluster(DESCRIBE),
+            row("ExchangeAdmin/Delete").needsOnCluster(ALTER),
+            row("ExchangeAdmin/Bind").needsOnCluster(ALTER),
+            row("ExchangeAdmin/Unbind").needsOnCluster(ALTER),
+            row("ExchangeAdmin/ListBindings").needsOnCluster(DESCRIBE),
+            row("ExchangeAdmin/ListConnections").needsOnCluster(DESCRIBE),
             // transactions
             row("Transactions/Begin").needs(WRITE, TRANSACTIONAL_ID, BeginTransactionRequest::getTransactionalId),
             row("Transactions/CommitOffsets")

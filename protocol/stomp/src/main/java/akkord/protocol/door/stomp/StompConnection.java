@@ -2,6 +2,7 @@ package akkord.protocol.door.stomp;
 
 import akkord.protocol.door.stomp.Sequencer.Step;
 import akkord.protocol.door.stomp.destination.Declarations;
+import akkord.protocol.door.stomp.destination.DefaultHost;
 import akkord.protocol.door.stomp.frame.Command;
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.FrameDecoder;
@@ -17,6 +18,7 @@ import akkord.protocol.services.access.LoginRequest;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.node.NodeServices;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -192,12 +194,15 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
 
     private void connected(Client client, Connect terms) {
         String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+        Connection.Facts facts = new Connection.Facts(
+                "STOMP " + version.number(), connection.address().getHostAddress(), terms.clientId(), "", 0, 0);
         SubscriptionContext context = new SubscriptionContext(
                 services.system(),
                 connection,
                 version,
                 id,
-                new Declarations(client, client.queues()),
+                new Declarations(
+                        client, client.queues(), new DefaultHost(client, facts, this::fail, connection.executor())),
                 services.sharedReader(),
                 memory,
                 settings.subscriptions(),

@@ -10,6 +10,8 @@ import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterHandlerFactory;
 import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.ConsumerHandlerFactory;
+import akkord.protocol.grpc.v1.ExchangeAdmin;
+import akkord.protocol.grpc.v1.ExchangeAdminHandlerFactory;
 import akkord.protocol.grpc.v1.Features;
 import akkord.protocol.grpc.v1.FeaturesHandlerFactory;
 import akkord.protocol.grpc.v1.Fetch;
@@ -59,6 +61,7 @@ final class GrpcServices {
             new ServiceRow<>(Schemas.description, Schemas.class, SchemasHandlerFactory::create),
             new ServiceRow<>(Groups.description, Groups.class, GroupsHandlerFactory::create),
             new ServiceRow<>(QueueAdmin.description, QueueAdmin.class, QueueAdminHandlerFactory::create),
+            new ServiceRow<>(ExchangeAdmin.description, ExchangeAdmin.class, ExchangeAdminHandlerFactory::create),
             new ServiceRow<>(Transactions.description, Transactions.class, TransactionsHandlerFactory::create),
             new ServiceRow<>(Consumer.description, Consumer.class, ConsumerHandlerFactory::create),
             new ServiceRow<>(Security.description, Security.class, SecurityHandlerFactory::create),

@@ -26,11 +26,17 @@ public final class Router {
     private record Source(String host, String exchange) {}
 
     private final Map<Source, BindingIndex> indexes = new HashMap<>();
+    private final Set<Link> fromTopics = new HashSet<>(0);
     private final Topology topology = new Topology(new Indexer());
 
     /** Changes of the result reach the indexes. */
     public Topology topology() {
         return topology;
+    }
+
+    /** The bindings whose source is a topic. */
+    public Set<Link> linksFromTopics() {
+        return Set.copyOf(fromTopics);
     }
 
     /**
@@ -74,7 +80,10 @@ public final class Router {
         @Override
         public void added(Link link) {
             Endpoint from = link.binding().source();
-            if (from.kind() != Endpoint.Kind.EXCHANGE) return;
+            if (from.kind() == Endpoint.Kind.TOPIC) {
+                fromTopics.add(link);
+                return;
+            }
             ExchangeType type = Objects.requireNonNull(topology.exchange(link.host(), from.name()))
                     .type();
             indexes.computeIfAbsent(new Source(link.host(), from.name()), first -> new BindingIndex(type))
@@ -84,11 +93,12 @@ public final class Router {
         @Override
         public void removed(Link link) {
             Endpoint from = link.binding().source();
-            if (from.kind() != Endpoint.Kind.EXCHANGE) return;
-            indexes.computeIfPresent(new Source(link.host(), from.name()), (source, index) -> {
-                index.remove(link);
-                return index.isEmpty() ? null : index;
-            });
+            fromTopics.remove(link);
+            if (from.kind() == Endpoint.Kind.EXCHANGE)
+                indexes.computeIfPresent(new Source(link.host(), from.name()), (source, index) -> {
+                    index.remove(link);
+                    return index.isEmpty() ? null : index;
+                });
         }
     }
 }

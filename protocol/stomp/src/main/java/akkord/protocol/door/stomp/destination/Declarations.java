@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.StompException;
+import akkord.protocol.exchange.Binding;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CreateTopicResponse;
 import akkord.protocol.grpc.v1.TopicDescription;
@@ -17,8 +18,40 @@ import akkord.protocol.services.queue.Queues;
 import io.grpc.Status;
 import java.util.concurrent.CompletionStage;
 
-/** Finds the queue or topic of a destination, and creates it with the client's rights where the dialect says so. Any thread. */
-public record Declarations(Client client, Queues queues) {
+/** Finds the queue or topic of a destination, and creates it with the client's rights where the dialect says so. Any thread, unless stated. */
+public record Declarations(Client client, Queues queues, DefaultHost host) {
+
+    /** The time also removes a queue whose connection has ended before it could subscribe. */
+    private static final QueueOptions SUBSCRIPTION_QUEUE = QueueOptions.builder()
+            .kind(QueueOptions.Kind.TEMPORARY)
+            .autoDelete(true)
+            .unusedMillis(60_000)
+            .build();
+
+    /** Declares the queue of a subscription to an exchange, and binds it. Event loop only. */
+    public CompletionStage<QueueInfo> boundQueue(Destination.InExchange destination, Frame frame) {
+        String name = frame.header("x-queue-name");
+        if (name == null && frame.flag("durable", frame.flag("persistent", false)))
+            throw StompException.invalid("a durable subscription to an exchange needs the header x-queue-name");
+        if (frame.flag("exclusive", false))
+            throw StompException.invalid(
+                    "a subscription to an exchange cannot be exclusive; without x-queue-name it has a queue of its own");
+        QueueOptions unnamed = QueueHeaders.applyTo(SUBSCRIPTION_QUEUE, frame);
+        return host.call(opened -> opened.exchanges()
+                .find(destination.exchange())
+                .thenCompose(exchange -> {
+                    if (exchange.isEmpty())
+                        throw new StompException(
+                                Status.Code.NOT_FOUND,
+                                "there is no exchange " + StompException.quoted(destination.exchange()));
+                    return name == null
+                            ? opened.queues().declare("", unnamed)
+                            : queue(new Destination.Queue(name, Destination.IfMissing.DECLARE), frame);
+                })
+                .thenCompose(queue -> opened.exchanges()
+                        .bind(Binding.toQueue(destination.exchange(), queue.name(), destination.key()))
+                        .thenApply(bound -> queue)));
+    }
 
     /** Fails if the frame's headers contradict the options of an existing queue. Options that the frame omits are not compared. */
     public CompletionStage<QueueInfo> queue(Destination.Queue destination, Frame frame) {

@@ -28,6 +28,9 @@ public sealed interface Destination {
     /** {@code /queue/NAME}, {@code /amq/queue/NAME} and {@code /reply-queue/NAME}. */
     record Queue(String name, IfMissing ifMissing) implements Destination {}
 
+    /** {@code /exchange/NAME/KEY}, for any exchange of the default virtual host that has no topic of its own. */
+    record InExchange(String exchange, String key) implements Destination {}
+
     /** A destination whose messages are records of a topic. */
     sealed interface InTopic extends Destination {
         String topic();
@@ -67,17 +70,28 @@ public sealed interface Destination {
         if (text.startsWith(REPLY_QUEUE)) return new Queue(rest(text, REPLY_QUEUE), IfMissing.DISCARD);
         if (text.startsWith("/exchange/amq.topic/")) return routed(text, "/exchange/amq.topic/", DEFAULT_TOPIC);
         if (text.startsWith("/exchange/amq.direct/")) return routed(text, "/exchange/amq.direct/", DIRECT_TOPIC);
+        if (text.startsWith("/exchange/")) return inExchange(text.substring("/exchange/".length()));
         if (text.startsWith(TEMP_QUEUE))
             throw StompException.invalid(TEMP_QUEUE + " is only for the header reply-to, which also subscribes to it");
-        throw StompException.invalid(
-                "unknown destination " + StompException.quoted(text)
-                        + "; use /queue/NAME, /topic/KEY, /log/TOPIC, /amq/queue/NAME, /exchange/amq.topic/KEY or /exchange/amq.direct/KEY");
+        throw StompException.invalid("unknown destination " + StompException.quoted(text)
+                + "; use /queue/NAME, /topic/KEY, /log/TOPIC, /amq/queue/NAME or /exchange/NAME/KEY");
+    }
+
+    private static InExchange inExchange(String path) {
+        int slash = path.indexOf('/');
+        String key = slash < 0 ? "" : path.substring(slash + 1).replace("%2F", "/");
+        checkKey(key);
+        return new InExchange((slash < 0 ? path : path.substring(0, slash)).replace("%2F", "/"), key);
+    }
+
+    private static void checkKey(String key) {
+        if (key.getBytes(UTF_8).length > KEY_BYTES_MAX)
+            throw StompException.invalid("a routing key has at most " + KEY_BYTES_MAX + " bytes");
     }
 
     private static Routed routed(String text, String prefix, String topic) {
         String key = rest(text, prefix);
-        if (key.getBytes(UTF_8).length > KEY_BYTES_MAX)
-            throw StompException.invalid("a routing key has at most " + KEY_BYTES_MAX + " bytes");
+        checkKey(key);
         if (topic.equals(DIRECT_TOPIC)
                 && FilterSyntax.AMQP.levels(key).stream().anyMatch(word -> word.equals("*") || word.equals("#")))
             throw StompException.invalid(DIRECT_TOPIC + " has no wildcards; use /topic/");

@@ -65,7 +65,7 @@ public final class HeaderMapping {
             if (replyTo != null && name.equals(MessageHeaders.REPLY_TO)) headers.add(MessageHeaders.of(name, replyTo));
             else if (!OF_FRAME.contains(name)) headers.add(MessageHeaders.of(name, value));
         });
-        if (destination instanceof Destination.Queue)
+        if (!(destination instanceof Destination.Log))
             for (Map.Entry<String, String> alias : ALIASES) {
                 long number = send.number(alias.getKey(), MessageHeaders.NUMBER_MAX, -1);
                 if (number >= 0 && send.header(alias.getValue()) == null)
@@ -102,10 +102,21 @@ public final class HeaderMapping {
             String name = header.name().toStringUtf8();
             if (!name.isEmpty() && name.indexOf(0) < 0 && !OF_FRAME.contains(name)) put(headers, name, value);
         }
+        showAmqpProperties(headers);
         if (key != null && key.size() > room) omitted++;
         else if (key != null) put(headers, KEY, key);
         if (omitted > 0) headers.put(OMITTED, Integer.toString(omitted));
         return headers;
+    }
+
+    /** Gives the properties of a message from AMQP the names and forms of RabbitMQ's dialect. */
+    private static void showAmqpProperties(Map<String, String> headers) {
+        Map.of("priority", MessageHeaders.PRIORITY, "expiration", MessageHeaders.TTL)
+                .forEach((alias, own) -> {
+                    if (headers.containsKey(own)) headers.putIfAbsent(alias, headers.get(own));
+                });
+        headers.computeIfPresent(
+                MessageHeaders.REPLY_TO, (name, to) -> to.startsWith("amq.gen-") ? Destination.REPLY_QUEUE + to : to);
     }
 
     /** Whether a header can carry these bytes. Many clients take any NUL for the frame's end. */

@@ -1,7 +1,6 @@
 package akkord.protocol.door.stomp.destination;
 
 import akkord.protocol.door.stomp.frame.Frame;
-import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.QueueOptions.Kind;
@@ -16,17 +15,17 @@ final class QueueHeaders {
 
     /** {@code base} with the options that the frame sets. */
     static QueueOptions applyTo(QueueOptions base, Frame frame) {
-        if (frame.header("x-max-length-bytes") != null)
-            throw StompException.invalid("queues have no limit in bytes: use x-max-length");
-        if (!frame.headers().getOrDefault("x-dead-letter-exchange", "").isEmpty())
-            throw frame.wrong("x-dead-letter-exchange", "empty, with the queue's name in x-dead-letter-routing-key");
+        String exchange = frame.header("x-dead-letter-exchange");
+        String key = frame.header("x-dead-letter-routing-key");
+        // The default exchange with a routing key names one queue, for which letters wait while it is missing.
+        boolean isToQueue = base.deadLetterExchange() == null && (exchange == null || exchange.isEmpty());
         boolean autoDelete = frame.flag("auto-delete", base.autoDelete());
         return new QueueOptions(
                 kind(base.kind(), autoDelete, frame),
                 autoDelete,
                 frame.number("x-expires", MAX, base.unusedMillis()),
                 frame.number("x-max-length", MAX, base.lengthMax()),
-                base.bytesMax(),
+                frame.number("x-max-length-bytes", MAX, base.bytesMax()),
                 overflow(base.overflow(), frame),
                 frame.number("x-message-ttl", MAX, base.ttlMillis()),
                 (int) frame.number("x-max-priority", 255, base.priorityMax()),
@@ -34,9 +33,9 @@ final class QueueHeaders {
                 frame.number("akkord-retry-ms", MAX, base.retryMillis()),
                 frame.number("akkord-retry-max-ms", MAX, base.retryMillisMax()),
                 frame.flag("x-single-active-consumer", base.singleActiveConsumer()),
-                frame.headers().getOrDefault("x-dead-letter-routing-key", base.deadLetterQueue()),
-                base.deadLetterExchange(),
-                base.deadLetterKey(),
+                isToQueue && key != null ? key : base.deadLetterQueue(),
+                isToQueue || exchange == null ? base.deadLetterExchange() : exchange,
+                isToQueue || key == null ? base.deadLetterKey() : key,
                 base.arguments());
     }
 
@@ -51,7 +50,8 @@ final class QueueHeaders {
         return switch (value) {
             case "drop-head" -> Overflow.DROP_HEAD;
             case "reject-publish" -> Overflow.REJECT_PUBLISH;
-            default -> throw frame.wrong("x-overflow", "drop-head or reject-publish");
+            case "reject-publish-dlx" -> Overflow.REJECT_PUBLISH_DLX;
+            default -> throw frame.wrong("x-overflow", "drop-head, reject-publish or reject-publish-dlx");
         };
     }
 }

@@ -6,6 +6,8 @@ import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.client.BrokerFailure;
+import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.queue.QueueMessage;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -21,8 +23,10 @@ public final class Sender {
 
     private final QueueSender queues;
     private final TopicSender topics;
+    private final DefaultHost host;
 
     public Sender(Declarations declarations, MemoryBudget memory, Executor eventLoop) {
+        host = declarations.host();
         queues = new QueueSender(declarations, eventLoop);
         topics = new TopicSender(declarations, memory, eventLoop);
     }
@@ -44,18 +48,36 @@ public final class Sender {
     public CompletionStage<?> send(Frame frame, @Nullable String replyTo) {
         Destination destination = Destination.parse(frame.required("destination"));
         List<RecordHeader> headers = HeaderMapping.toRecord(frame, destination, replyTo);
-        String keyText =
-                destination instanceof Destination.Routed routed ? routed.key() : frame.header(HeaderMapping.KEY);
+        String keyText = key(destination, frame);
         ByteString key = keyText == null ? null : ByteString.copyFromUtf8(keyText);
-        if (destination instanceof Destination.Queue queue)
-            return queues.send(queue, frame, new QueueMessage(key, frame.body(), headers));
+        QueueMessage message = new QueueMessage(key, frame.body(), headers);
+        if (destination instanceof Destination.Queue queue) return queues.send(queue, frame, message);
+        if (destination instanceof Destination.InExchange to)
+            return host.call(opened -> opened.publish(to.exchange(), message));
         NewRecord.Builder record = NewRecord.newBuilder().setValue(frame.body());
         if (key != null) record.setKey(key);
         for (RecordHeader header : headers)
             record.addHeaders(
                     Header.newBuilder().setNameBytes(header.name()).setValue(Objects.requireNonNull(header.value())));
         OptionalInt partition = destination instanceof Destination.Log ? partition(frame) : OptionalInt.empty();
-        return topics.send((Destination.InTopic) destination, partition, record.build(), frame.heapBytes());
+        CompletionStage<Void> written =
+                topics.send((Destination.InTopic) destination, partition, record.build(), frame.heapBytes());
+        return destination instanceof Destination.Routed routed
+                ? written.thenCombine(toBindings(routed, message), (stored, copies) -> stored)
+                : written;
+    }
+
+    /** A cluster whose feature level is too low has no bindings. */
+    private CompletionStage<Routed> toBindings(Destination.Routed to, QueueMessage message) {
+        return host.call(opened -> opened.publishBesideTopic(to.topic(), message))
+                .exceptionallyCompose(failure -> BrokerFailure.of(failure).kind() == BrokerFailure.Kind.NOT_IMPLEMENTED
+                        ? CompletableFuture.completedFuture(Routed.UNROUTABLE)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static @Nullable String key(Destination destination, Frame send) {
+        if (destination instanceof Destination.Routed routed) return routed.key();
+        return destination instanceof Destination.InExchange to ? to.key() : send.header(HeaderMapping.KEY);
     }
 
     private static OptionalInt partition(Frame send) {
@@ -65,6 +87,7 @@ public final class Sender {
 
     /** Incomplete while earlier messages wait in this object; the connection then takes no further frame. */
     public CompletableFuture<?> ready() {
+        if (!host.ready().isDone()) return host.ready();
         return queues.ready().isDone() ? topics.ready() : queues.ready();
     }
 
@@ -74,5 +97,6 @@ public final class Sender {
 
     public void close() {
         topics.close();
+        host.close();
     }
 }

@@ -76,7 +76,9 @@ public final class Subscriptions {
         int prefetch = asked == 0 ? prefetchMax : Math.min(asked, prefetchMax);
         if (!(destination instanceof Destination.InTopic topic)) {
             OpenSubscription.Terms terms = admit(id, text, ackMode, prefetch, null);
-            CompletionStage<QueueInfo> queue = context.declarations().queue((Destination.Queue) destination, frame);
+            CompletionStage<QueueInfo> queue = destination instanceof Destination.InExchange exchange
+                    ? context.declarations().boundQueue(exchange, frame)
+                    : context.declarations().queue((Destination.Queue) destination, frame);
             return start(terms, new QueueFeed(queues, queue, text, prefetch, eventLoop));
         }
         if (!isDurable(frame) || frame.flag("auto-delete", false))

@@ -22,11 +22,14 @@ import akkord.protocol.grpc.v1.AlterNodeConfigRequest;
 import akkord.protocol.grpc.v1.AlterQuotaRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.Balance;
+import akkord.protocol.grpc.v1.BindRequest;
 import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.Cluster;
+import akkord.protocol.grpc.v1.CreateExchangeRequest;
 import akkord.protocol.grpc.v1.CreateQueueRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DecodeRecordsRequest;
+import akkord.protocol.grpc.v1.DeleteExchangeRequest;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DeleteQueueRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
@@ -41,6 +44,7 @@ import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.DrainNodeRequest;
 import akkord.protocol.grpc.v1.EncodePayloadsRequest;
+import akkord.protocol.grpc.v1.ExchangeAdmin;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
@@ -49,6 +53,9 @@ import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.KickMqttClientRequest;
 import akkord.protocol.grpc.v1.ListAclsRequest;
+import akkord.protocol.grpc.v1.ListBindingsRequest;
+import akkord.protocol.grpc.v1.ListConnectionsRequest;
+import akkord.protocol.grpc.v1.ListExchangesRequest;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListMqttClientsRequest;
 import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
@@ -61,6 +68,7 @@ import akkord.protocol.grpc.v1.ListSubjectsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
+import akkord.protocol.grpc.v1.ListVirtualHostsRequest;
 import akkord.protocol.grpc.v1.MeasureGroupsRequest;
 import akkord.protocol.grpc.v1.MeasureNodesRequest;
 import akkord.protocol.grpc.v1.MeasureQueuesRequest;
@@ -164,6 +172,26 @@ public final class ConsoleRoutes {
                 unary(QueueAdmin.class, "Describe", DescribeQueueRequest::getDefaultInstance, QueueAdmin::describe),
                 unary(QueueAdmin.class, "Browse", BrowseQueueRequest::getDefaultInstance, QueueAdmin::browse),
                 unary(QueueAdmin.class, "Purge", PurgeQueueRequest::getDefaultInstance, QueueAdmin::purge),
+                unary(
+                        ExchangeAdmin.class,
+                        "ListHosts",
+                        ListVirtualHostsRequest::getDefaultInstance,
+                        ExchangeAdmin::listHosts),
+                unary(ExchangeAdmin.class, "Create", CreateExchangeRequest::getDefaultInstance, ExchangeAdmin::create),
+                unary(ExchangeAdmin.class, "List", ListExchangesRequest::getDefaultInstance, ExchangeAdmin::list),
+                unary(ExchangeAdmin.class, "Delete", DeleteExchangeRequest::getDefaultInstance, ExchangeAdmin::delete),
+                unary(ExchangeAdmin.class, "Bind", BindRequest::getDefaultInstance, ExchangeAdmin::bind),
+                unary(ExchangeAdmin.class, "Unbind", BindRequest::getDefaultInstance, ExchangeAdmin::unbind),
+                unary(
+                        ExchangeAdmin.class,
+                        "ListBindings",
+                        ListBindingsRequest::getDefaultInstance,
+                        ExchangeAdmin::listBindings),
+                unary(
+                        ExchangeAdmin.class,
+                        "ListConnections",
+                        ListConnectionsRequest::getDefaultInstance,
+                        ExchangeAdmin::listConnections),
                 unary(QueueAdmin.class, "Delete", DeleteQueueRequest::getDefaultInstance, QueueAdmin::delete),
                 streaming(
                         Schemas.class, "ListSubjects", ListSubjectsRequest::getDefaultInstance, Schemas::listSubjects),

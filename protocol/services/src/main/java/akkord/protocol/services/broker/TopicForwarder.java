@@ -1,0 +1,153 @@
+package akkord.protocol.services.broker;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akka.Done;
+import akka.stream.KillSwitches;
+import akka.stream.SharedKillSwitch;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.exchange.Endpoint;
+import akkord.protocol.exchange.Link;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.services.client.Acknowledgement;
+import akkord.protocol.services.client.BrokerFailure;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.QueueEvent;
+import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.share.AckType;
+import akkord.protocol.share.SubscriptionGroups;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes the new records of a topic to the exchange that it is bound to, at least once. It reads as the only member of a share group,
+ * which keeps its position. Any thread.
+ */
+final class TopicForwarder {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TopicForwarder.class);
+
+    /** Lists the topics that a message has come through, so that it cannot circle between topics and exchanges. */
+    private static final String PATH_HEADER = "akkord-forwarded-from";
+
+    private static final int RECORDS_MAX = 200;
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+    private final Broker broker;
+    private final Link link;
+    private final String topic;
+    private final String exchange;
+    private final SharedKillSwitch leave = KillSwitches.shared("topic-forwarder");
+    private volatile boolean isStopped;
+
+    TopicForwarder(Broker broker, Link link) {
+        this.broker = broker;
+        this.link = link;
+        this.topic = link.binding().source().name();
+        this.exchange = link.binding().destination().name();
+    }
+
+    /** Such a group has no delivery limit. */
+    static String group(Link link) {
+        return SubscriptionGroups.PREFIX + "exchange:"
+                + Long.toHexString(Objects.requireNonNull(link.instance()).number());
+    }
+
+    void start() {
+        if (isStopped) return;
+        completedFuture(link).thenCompose(same -> read()).whenComplete((done, failure) -> {
+            if (failure != null)
+                LOG.debug("topic {} is not forwarded to exchange {} now: {}", topic, exchange, failure.toString());
+            broker.context.after(RETRY_PAUSE).thenRun(this::start);
+        });
+    }
+
+    void stop() {
+        isStopped = true;
+        leave.shutdown();
+    }
+
+    private CompletionStage<Done> read() {
+        var acknowledgements = Source.<List<Acknowledgement>>queue(RECORDS_MAX).preMaterialize(broker.context.system());
+        return acknowledgements
+                .second()
+                .via(broker.context
+                        .ownClient()
+                        .get()
+                        .queue(group(link), List.of(topic), Optional.of(TopicCalls.LATEST), RECORDS_MAX))
+                .via(leave.<QueueEvent>flow())
+                .collectType(QueueEvent.Delivery.class)
+                .groupedWeightedWithin(
+                        1 << 20,
+                        RECORDS_MAX,
+                        delivery -> (long) delivery.record().getSerializedSize(),
+                        Duration.ofMillis(2))
+                .mapAsync(1, this::forward)
+                .runWith(Sink.foreach(acknowledgements.first()::offer), broker.context.system());
+    }
+
+    private CompletionStage<List<Acknowledgement>> forward(List<QueueEvent.Delivery> deliveries) {
+        List<CompletableFuture<Acknowledgement>> outcomes = deliveries.stream()
+                .map(delivery -> publish(delivery.record())
+                        .thenApply(routed -> AckType.ACCEPT)
+                        .exceptionallyCompose(failure -> afterFailure(delivery.record(), CallFailure.of(failure)))
+                        .thenApply(delivery::acknowledgement)
+                        .toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
+                .thenApply(all -> outcomes.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** A record that the exchange itself has written to the topic does not return to it. */
+    private CompletionStage<Routed> publish(FetchedRecord record) {
+        List<RecordHeader> headers = new ArrayList<>();
+        record.getHeadersList()
+                .forEach(header -> headers.add(
+                        new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null)));
+        if (MessageHeaders.text(headers, MessageHeaders.EXCHANGE)
+                .filter(exchange::equals)
+                .isPresent()) return completedFuture(Routed.UNROUTABLE);
+        String path = MessageHeaders.text(headers, PATH_HEADER)
+                .map(earlier -> earlier + "," + topic)
+                .orElse(topic);
+        headers.removeIf(header -> header.name().toStringUtf8().equals(PATH_HEADER));
+        headers.add(MessageHeaders.of(PATH_HEADER, path));
+        QueueMessage message = new QueueMessage(
+                record.hasKey()
+                        ? record.getKey()
+                        : ByteString.copyFromUtf8(link.binding().key()),
+                record.getValue(),
+                headers);
+        return broker.forward(
+                link.host(),
+                exchange,
+                message,
+                List.of(),
+                to -> to.kind() == Endpoint.Kind.TOPIC && ("," + path + ",").contains("," + to.name() + ","));
+    }
+
+    private CompletionStage<AckType> afterFailure(FetchedRecord record, CallFailure why) {
+        if (why.isRetriable() || BrokerFailure.of(why).kind() == BrokerFailure.Kind.FULL)
+            return broker.context.after(RETRY_PAUSE).thenApply(paused -> AckType.RELEASE);
+        LOG.warn(
+                "the record at offset {} of topic {} is not forwarded to exchange {}: {}",
+                record.getOffset(),
+                topic,
+                exchange,
+                why.getMessage());
+        return completedFuture(AckType.ACCEPT);
+    }
+}
