@@ -58,6 +58,8 @@
     <jline.version>3.26.3</jline.version>
     <rabbitmq-client.version>5.35.0</rabbitmq-client.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
+    <protonj2.version>1.5.0</protonj2.version>
+    <artemis.version>2.57.0</artemis.version>
     <re2j.version>1.8</re2j.version>
     <guava.version>33.4.8-jre</guava.version>
     <lz4.version>1.11.2</lz4.version>
@@ -124,6 +126,15 @@
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${rabbitmq-client.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <dependency><groupId>org.apache.qpid</groupId><artifactId>protonj2</artifactId><version>${protonj2.version}</version></dependency>
+      <!-- The parser of selectors needs only a string class of artemis-commons. -->
+      <dependency>
+        <groupId>org.apache.artemis</groupId><artifactId>artemis-selector</artifactId><version>${artemis.version}</version>
+        <exclusions>
+          <exclusion><groupId>commons-beanutils</groupId><artifactId>commons-beanutils</artifactId></exclusion>
+          <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.clients.version}</version>

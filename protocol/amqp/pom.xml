@@ -6,6 +6,9 @@
   <name>Akkord AMQP door</name>
 
   <dependencies>
+    <dependency><groupId>org.apache.qpid</groupId><artifactId>protonj2</artifactId></dependency>
+    <dependency><groupId>org.apache.artemis</groupId><artifactId>artemis-selector</artifactId></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-net</artifactId></dependency>
   </dependencies>

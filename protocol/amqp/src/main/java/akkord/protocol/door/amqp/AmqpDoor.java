@@ -1,6 +1,7 @@
 package akkord.protocol.door.amqp;
 
 import akkord.protocol.door.amqp.v091.Amqp091;
+import akkord.protocol.door.amqp.v10.Amqp10;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.net.DoorListener;
 import akkord.protocol.net.DoorPort;
@@ -30,6 +31,7 @@ public final class AmqpDoor implements Door {
     private static List<AmqpVersion> versions(NodeServices services, DoorPort port, String version) {
         List<AmqpVersion> versions = new ArrayList<>();
         versions.add(new AmqpVersion(AmqpVersion::is091, new Amqp091(services, port, version)::handler));
+        versions.add(new AmqpVersion(AmqpVersion::is10, new Amqp10(services, port, version)::handler));
         return versions;
     }
 

@@ -1,0 +1,278 @@
+package akkord.protocol.door.amqp.v10;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akkord.protocol.door.amqp.v10.codec.AmqpException;
+import akkord.protocol.door.amqp.v10.codec.Codec;
+import akkord.protocol.door.amqp.v10.codec.Frame;
+import akkord.protocol.door.amqp.v10.codec.FrameReader;
+import akkord.protocol.door.amqp.v10.link.ConnectionMemory;
+import akkord.protocol.door.amqp.v10.link.EventLoop;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.core.Pool;
+import akkord.protocol.net.DoorConnection;
+import akkord.protocol.services.access.Login;
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.qpid.protonj2.buffer.ProtonBuffer;
+import org.apache.qpid.protonj2.types.transport.ConnectionError;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The socket of an AMQP 1.0 connection. It passes one frame at a time to the {@link Handshake} and then to the {@link OpenConnection},
+ * and stops reading while a frame's work must finish first or memory is short. Frames that arrived before the client closed its socket
+ * are still carried out. Event loop only.
+ */
+final class Amqp10Connection extends ChannelInboundHandlerAdapter implements EventLoop {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Amqp10Connection.class);
+
+    /** Deliveries stop at the socket's high-water mark. A client that leaves this much more unread is not read either. */
+    private static final long UNSENT_ANSWER_BYTES_MAX = 256 << 10;
+
+    private final Amqp10 node;
+    private final DoorConnection connection;
+    private final Channel channel;
+    private final FrameReader input;
+    private final Handshake handshake;
+    private final IdleTimeouts idle;
+    private final ConnectionMemory memory;
+    private final Set<Runnable> writers = new LinkedHashSet<>(2);
+    private @Nullable OpenConnection open;
+
+    /** A transfer that waits for memory. */
+    private @Nullable Frame admitted;
+
+    private int pauses;
+    private long parkedBytes;
+    private boolean isRunScheduled;
+    private boolean awaitsBudget;
+    private boolean hasEnded;
+
+    Amqp10Connection(Amqp10 node, DoorConnection connection) {
+        this.node = node;
+        this.connection = connection;
+        channel = connection.channel();
+        input = new FrameReader(node.settings.frameBytesMax());
+        handshake = new Handshake(node, connection, this, this::onLoggedIn);
+        idle = new IdleTimeouts(node.settings.idleTimeout(), connection::isPaused);
+        memory = ConnectionMemory.open(node.memory, () -> execute(() -> fail(MemoryAccount.refusal())));
+        connection.onStop(() -> execute(this::stop));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        try {
+            if (!hasEnded) input.append(ByteString.copyFrom(bytes.nioBuffer()));
+        } finally {
+            bytes.release();
+        }
+        idle.onRead();
+        run();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (channel.isWritable()) runSoon();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        run();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable fault) {
+        fail(fault);
+    }
+
+    private void onLoggedIn(Login login) {
+        open = new OpenConnection(node, login, String.valueOf(channel.remoteAddress()), this, memory, this::write);
+        open.opened().thenAccept(clientTimeoutMillis -> {
+            connection.loggedIn();
+            idle.start(this, clientTimeoutMillis, () -> write(Codec.buffer(Frame.EMPTY.bytes())));
+        });
+        open.closed().thenRun(this::end);
+    }
+
+    private void write(ProtonBuffer frame) {
+        if (hasEnded) return;
+        int size = frame.getReadableBytes();
+        ByteBuf bytes = channel.alloc().ioBuffer(size);
+        frame.copyInto(frame.getReadOffset(), bytes.nioBuffer(0, size), 0, size);
+        channel.write(bytes.writerIndex(size));
+        idle.onWritten();
+    }
+
+    private void runSoon() {
+        if (isRunScheduled) return;
+        isRunScheduled = true;
+        connection.executor().execute(() -> {
+            isRunScheduled = false;
+            run();
+        });
+    }
+
+    /** Does all work that is possible now. */
+    private void run() {
+        guarded(() -> {
+            boolean needsInput = false;
+            while (!hasEnded && !needsInput && mayRead()) needsInput = !readNext();
+            if (hasEnded) return;
+            if (needsInput && !channel.isActive()) {
+                end();
+                return;
+            }
+            deliver();
+            channel.flush();
+            controlInput(needsInput);
+        });
+    }
+
+    private boolean mayRead() {
+        return pauses == 0
+                && memory.publishing().bytes() < node.settings.inFlightBytesMax()
+                && (!channel.isActive()
+                        || channel.bytesBeforeWritable()
+                                < channel.config().getWriteBufferHighWaterMark() + UNSENT_ANSWER_BYTES_MAX);
+    }
+
+    /** False if the next frame is incomplete. */
+    private boolean readNext() {
+        if (open == null) return handshake.readNext(input);
+        Frame frame = admitted != null ? admitted : input.nextFrame(Frame.AMQP);
+        if (frame == null) return false;
+        if (admitted == null && frame.isTransfer() && awaitsMemory()) admitted = frame;
+        else {
+            admitted = null;
+            if (!frame.isEmpty()) open.onFrame(frame);
+        }
+        return true;
+    }
+
+    /** A new message waits while the budget is used up. One that has begun does not, or incomplete messages could deadlock. */
+    private boolean awaitsMemory() {
+        if (memory.receiving().bytes() > 0) return false;
+        Pool pool = node.memory.available(Pool.RECEIVING) <= 0 ? Pool.RECEIVING : Pool.IN_FLIGHT;
+        if (node.memory.available(pool) > 0) return false;
+        MemoryAccount turn = node.memory.open(pool);
+        pauseUntil(turn.reserve(node.settings.frameBytesMax()).whenComplete((granted, failure) -> turn.close()));
+        return true;
+    }
+
+    private void controlInput(boolean needsInput) {
+        if (needsInput) connection.expectFrame(input.expectedBytes());
+        connection.setPaused(this, !needsInput);
+        memory.state().release(parkedBytes);
+        parkedBytes = needsInput ? 0 : input.bufferedBytes();
+        memory.state().add(parkedBytes);
+    }
+
+    /** Gives each waiting link one turn. A link that has more to write asks again, and then stands behind the others. */
+    private void deliver() {
+        if (writers.isEmpty() || awaitsBudget || !channel.isWritable()) return;
+        awaitsBudget = true;
+        connection.deliverWithinBudget(() -> guarded(() -> {
+            awaitsBudget = false;
+            for (Runnable writer : List.copyOf(writers)) {
+                if (!isWritable()) break;
+                writers.remove(writer);
+                writer.run();
+            }
+            channel.flush();
+        }));
+    }
+
+    private void guarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException failure) {
+            fail(failure);
+        }
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        connection.executor().execute(() -> {
+            guarded(task);
+            runSoon();
+        });
+    }
+
+    @Override
+    public Future<?> schedule(Duration delay, Runnable task) {
+        Runnable unlessEnded = () -> {
+            if (!hasEnded) guarded(task);
+            runSoon();
+        };
+        return channel.eventLoop().schedule(unlessEnded, delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void pauseUntil(CompletionStage<?> stage) {
+        pauses++;
+        then(stage, (result, failure) -> pauses--);
+    }
+
+    @Override
+    public void whenWritable(Runnable write) {
+        writers.add(write);
+        runSoon();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return !hasEnded && channel.isWritable();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return !hasEnded;
+    }
+
+    /** Lets the messages and commits in progress finish, so that the client need not repeat them. */
+    private void stop() {
+        AmqpException stopping =
+                new AmqpException(ConnectionError.CONNECTION_FORCED, "the node is stopping; connect to another node");
+        if (open == null) fail(stopping);
+        else pauseUntil(then(open.finishLinks(), (finished, failure) -> fail(stopping)));
+    }
+
+    @Override
+    public void fail(Throwable failure) {
+        if (hasEnded) return;
+        AmqpException error = AmqpException.of(failure);
+        LOG.debug("closing the AMQP 1.0 connection of {}: {}", connection.address(), error.getMessage());
+        try {
+            if (open != null) open.sendClose(error);
+        } finally {
+            end();
+        }
+    }
+
+    /** The links end in a task of their own, because one of them may be the caller. */
+    private void end() {
+        if (hasEnded) return;
+        hasEnded = true;
+        idle.stop();
+        writers.clear();
+        connection.close();
+        execute(() -> {
+            CompletionStage<?> released = open == null ? completedFuture(null) : open.release();
+            released.whenComplete((done, failure) -> memory.close());
+        });
+    }
+}

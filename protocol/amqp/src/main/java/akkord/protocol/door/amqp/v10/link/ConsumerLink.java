@@ -1,0 +1,381 @@
+package akkord.protocol.door.amqp.v10.link;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akkord.protocol.door.amqp.v10.codec.AmqpException;
+import akkord.protocol.door.amqp.v10.message.OutgoingMessage;
+import akkord.protocol.queue.Outcome;
+import akkord.protocol.services.exchange.Transaction;
+import akkord.protocol.services.queue.ConsumeOptions;
+import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.QueueDelivery;
+import akkord.protocol.services.queue.Subscription;
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.apache.qpid.protonj2.engine.OutgoingDelivery;
+import org.apache.qpid.protonj2.engine.Sender;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.Modified;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.messaging.Released;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.AmqpError;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A link on which the client takes the messages of a queue. A message first <em>waits</em> for credit and the socket, is then
+ * <em>sent</em> until the client decides on it, and in a transaction is <em>enlisted</em> until the discharge. Event loop only.
+ */
+final class ConsumerLink implements OpenLink, Drain.Steps {
+
+    /** The objects of a sent message, here and in the engine. */
+    private static final long SENT_BYTES = 250;
+
+    /** A selector that refuses many messages in a row may read this far beyond the credit. */
+    private static final int SCAN_MESSAGES_MAX = 500;
+
+    private final LinkContext context;
+    private final EventLoop loop;
+    private final Sender sender;
+    private final Predicate<OutgoingMessage> filter;
+    private final Outcome ifRefused;
+    private final OutgoingTransfers transfers;
+    private final Drain drain;
+    private final Runnable write = this::write;
+    private final Queue<QueueDelivery> waiting = new ArrayDeque<>(0);
+
+    /** Completes when no message waits, which lets the queue deliver the next batch. */
+    private CompletableFuture<Void> written = completedFuture(null);
+
+    private volatile @Nullable HeldMessages held;
+    private @Nullable SentMessage sending;
+
+    /** Includes the enlisted messages until their commit begins. */
+    private int unsettled;
+
+    private int enlisted;
+    private int refusedInARow;
+    private boolean isFlushScheduled;
+
+    /** Set while messages that exceeded the credit return to the queue. Later ones must not overtake them. */
+    private boolean isReturning;
+
+    private @Nullable Throwable cancellation;
+    private @Nullable CompletionStage<?> finished;
+
+    /** @param ifRefused the outcome of a message that the filter refuses */
+    ConsumerLink(LinkContext context, Sender sender, Predicate<OutgoingMessage> filter, Outcome ifRefused) {
+        this.context = context;
+        this.loop = context.loop();
+        this.sender = sender;
+        this.filter = filter;
+        this.ifRefused = ifRefused;
+        transfers =
+                new OutgoingTransfers(sender, loop::isWritable, context.memory().state()::reserve);
+        drain = new Drain(sender, loop, this);
+    }
+
+    /** Any thread. */
+    CompletionStage<?> consume(String queue, ConsumeOptions options) {
+        return context.host()
+                .queues()
+                .consume(queue, options, new Deliveries())
+                .thenAccept(started -> held = new HeldMessages(
+                        started, options.prefetch(), context.settings().unsettledMax()));
+    }
+
+    /** Answers the attach, after {@link #consume}. */
+    OpenLink open() {
+        sender.creditStateUpdateHandler(same -> {
+            flushSoon();
+            loop.whenWritable(write);
+        });
+        sender.deliveryStateUpdatedHandler(this::onDisposition);
+        sender.open();
+        if (cancellation != null) fail(cancellation);
+        else loop.whenWritable(write);
+        return this;
+    }
+
+    private void write() {
+        if (finished != null || !sender.isLocallyOpen()) return;
+        try {
+            while (writeCurrent() && !waiting.isEmpty() && (transfers.canWrite() || transfers.credit() == 0))
+                startNext();
+        } catch (AmqpException tooLarge) {
+            fail(tooLarge);
+            return;
+        }
+        if (isIdle()) written.complete(null);
+        else if (!loop.isWritable()) loop.whenWritable(write);
+        drain.advance();
+    }
+
+    private void startNext() {
+        QueueDelivery next = waiting.element();
+        OutgoingMessage message = new OutgoingMessage(next);
+        if (!filter.test(message)) {
+            refusedInARow++;
+            settle(next.id(), ifRefused);
+        } else if (transfers.credit() == 0) giveBack(next.id());
+        else {
+            ByteString encoded = message.encode();
+            context.memory().state().add(SENT_BYTES);
+            refusedInARow = 0;
+            sending = new SentMessage(next.id(), transfers.start(encoded));
+            sending.delivery.setLinkedResource(sending);
+        }
+        waiting.remove();
+    }
+
+    private boolean writeCurrent() {
+        if (!transfers.write()) return false;
+        SentMessage sent = sending;
+        if (sent == null) return true;
+        sending = null;
+        unsettled++;
+        if (transfers.isPresettled()) decide(sent, Outcome.ACK);
+        else onDisposition(sent.delivery);
+        return true;
+    }
+
+    private void giveBack(long id) {
+        CompletableFuture<Void> returned = settle(id, Outcome.RELEASE);
+        if (isReturning) return;
+        isReturning = true;
+        loop.then(returned, (done, failure) -> {
+            isReturning = false;
+            flushSoon();
+        });
+    }
+
+    private void onDisposition(OutgoingDelivery delivery) {
+        SentMessage sent = delivery.getLinkedResource();
+        if (sent.outcome != null || delivery.isPartial() || finished != null) return;
+        if (delivery.getRemoteState() instanceof TransactionalState state && state.getOutcome() != null) {
+            enlist(sent, state);
+            return;
+        }
+        Outcome outcome = outcome(delivery.getRemoteState());
+        if (outcome == null && delivery.isRemotelySettled())
+            outcome = outcome(sender.getSource().getDefaultOutcome());
+        if (outcome == null) return;
+        CompletableFuture<Void> stored = decide(sent, outcome);
+        if (delivery.isRemotelySettled()) delivery.settle();
+        else
+            loop.then(stored, (done, failure) -> {
+                if (failure == null) confirm(sent);
+            });
+    }
+
+    private static @Nullable Outcome outcome(@Nullable Object state) {
+        if (state instanceof Accepted) return Outcome.ACK;
+        if (state instanceof Rejected) return Outcome.REJECT;
+        if (state instanceof Released) return Outcome.RELEASE;
+        if (!(state instanceof Modified modified)) return null;
+        if (modified.isUndeliverableHere()) return Outcome.SKIP;
+        return modified.isDeliveryFailed() ? Outcome.REQUEUE : Outcome.RELEASE;
+    }
+
+    private CompletableFuture<Void> decide(SentMessage sent, Outcome outcome) {
+        sent.outcome = outcome;
+        unsettled--;
+        context.memory().state().release(SENT_BYTES);
+        return settle(sent.id, outcome);
+    }
+
+    /** Settles a delivery whose outcome is durable. */
+    private void confirm(SentMessage sent) {
+        OutgoingDelivery delivery = sent.delivery;
+        if (!delivery.isSettled() && finished == null) delivery.disposition(delivery.getRemoteState(), true);
+    }
+
+    private void enlist(SentMessage sent, TransactionalState state) {
+        try {
+            context.transactions().get(state.getTxnId()).settle(this, sent);
+        } catch (AmqpException unknown) {
+            loop.execute(() -> fail(unknown));
+            return;
+        }
+        sent.outcome = Objects.requireNonNullElse(outcome(state.getOutcome()), Outcome.RELEASE);
+        enlisted++;
+    }
+
+    /** Why the queue no longer holds this link's messages for it, if that is so. */
+    Optional<Throwable> cancellation() {
+        return Optional.ofNullable(cancellation);
+    }
+
+    void beginCommit(List<SentMessage> messages, Transaction work) {
+        unsettled -= messages.size();
+        updatePrefetch();
+        Map<Outcome, List<Long>> ids = new EnumMap<>(Outcome.class);
+        for (SentMessage sent : messages)
+            ids.computeIfAbsent(sent.outcome, first -> new ArrayList<>()).add(sent.id);
+        ids.forEach((outcome, ofOutcome) -> work.settle(held().consumer(), ofOutcome, outcome));
+    }
+
+    void endCommit(List<SentMessage> messages, boolean isCommitted) {
+        if (!isCommitted) {
+            unsettled += messages.size();
+            rolledBack(messages);
+            return;
+        }
+        context.memory().state().release(SENT_BYTES * messages.size());
+        messages.forEach(this::confirm);
+        discharged(messages);
+    }
+
+    /** Requeues the messages that the client has settled, and leaves it the others. Never fails. */
+    CompletableFuture<?> rolledBack(List<SentMessage> messages) {
+        for (SentMessage sent : messages) {
+            if (sent.delivery.isRemotelySettled() || finished != null) {
+                decide(sent, Outcome.REQUEUE);
+                confirm(sent);
+            } else sent.outcome = null;
+        }
+        CompletableFuture<?> requeued = updatePrefetch().exceptionally(failure -> null);
+        discharged(messages);
+        return requeued;
+    }
+
+    private void discharged(List<SentMessage> messages) {
+        enlisted -= messages.size();
+        if (finished != null && enlisted == 0) held().consumer().close();
+    }
+
+    private CompletableFuture<Void> settle(long id, Outcome outcome) {
+        flushSoon();
+        return held().settle(id, outcome);
+    }
+
+    private void flushSoon() {
+        if (isFlushScheduled) return;
+        isFlushScheduled = true;
+        loop.execute(() -> {
+            isFlushScheduled = false;
+            if (finished != null) return;
+            drain.advance();
+            updatePrefetch();
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> updatePrefetch() {
+        int credit = drain.stopsPushes() || isReturning ? 0 : transfers.credit();
+        long room = credit == 0 ? 0 : Math.max(credit, Math.min(refusedInARow, SCAN_MESSAGES_MAX));
+        CompletableFuture<Void> stored = held().flush(finished == null ? unsettled + room : 0);
+        stored.exceptionally(failure -> {
+            loop.execute(() -> cancel(failure));
+            return null;
+        });
+        return stored;
+    }
+
+    @Override
+    public CompletionStage<Boolean> pull() {
+        CompletableFuture<Boolean> isFound = new CompletableFuture<>();
+        if (finished != null) return isFound;
+        updatePrefetch();
+        loop.then(held().consumer().pull(), (pulled, failure) -> {
+            if (failure != null) cancel(failure);
+            else if (finished == null) {
+                pulled.ifPresent(waiting::add);
+                loop.whenWritable(write);
+                isFound.complete(pulled.isPresent());
+            }
+        });
+        return isFound;
+    }
+
+    @Override
+    public boolean isIdle() {
+        return waiting.isEmpty() && sending == null;
+    }
+
+    private void cancel(Throwable reason) {
+        if (cancellation == null) cancellation = reason;
+        if (sender.isLocallyOpen() && finished == null) fail(reason);
+    }
+
+    private void fail(Throwable failure) {
+        finish(Ending.BROKEN);
+        AmqpException error = AmqpException.of(failure);
+        context.fail(
+                sender,
+                error.is(AmqpError.NOT_FOUND)
+                        ? new AmqpException(AmqpError.RESOURCE_DELETED, error.getMessage())
+                        : error);
+    }
+
+    /** The consumer stays until the transactions that have enlisted its messages are discharged. */
+    @Override
+    public CompletionStage<?> finish(Ending ending) {
+        if (finished != null) return finished;
+        finished = completedFuture(null);
+        if (held == null) return finished;
+        returnMessages(ending == Ending.BROKEN ? Outcome.REQUEUE : Outcome.RELEASE);
+        CompletionStage<?> settled = updatePrefetch();
+        if (enlisted == 0) {
+            CompletionStage<?> closed = held().consumer().close();
+            settled = settled.thenCombine(closed, (first, second) -> first);
+        }
+        written.complete(null);
+        if (cancellation == null) finished = settled;
+        return finished;
+    }
+
+    /** Also settles the deliveries in the engine, whose session would otherwise keep them. */
+    private void returnMessages(Outcome ifUndecided) {
+        if (sending != null) {
+            unsettled++;
+            decide(sending, Outcome.RELEASE);
+            sending = null;
+        }
+        for (OutgoingDelivery delivery : sender.unsettled()) {
+            SentMessage sent = delivery.getLinkedResource();
+            if (sent.outcome == null) decide(sent, ifUndecided);
+            if (loop.isOpen() && !delivery.isSettled()) delivery.settle();
+        }
+        for (QueueDelivery unseen : waiting) settle(unseen.id(), Outcome.RELEASE);
+        waiting.clear();
+    }
+
+    private HeldMessages held() {
+        return Objects.requireNonNull(held, "the consumer has not started");
+    }
+
+    private final class Deliveries implements DeliveryListener {
+
+        @Override
+        public CompletionStage<?> deliver(Subscription from, List<QueueDelivery> deliveries) {
+            CompletableFuture<Void> taken = new CompletableFuture<>();
+            loop.execute(() -> {
+                if (finished != null) {
+                    from.settle(deliveries.stream().map(QueueDelivery::id).toList(), Outcome.RELEASE);
+                    taken.complete(null);
+                    return;
+                }
+                written = taken;
+                waiting.addAll(deliveries);
+                loop.whenWritable(write);
+            });
+            return taken;
+        }
+
+        @Override
+        public void cancelled(Throwable reason) {
+            loop.execute(() -> cancel(reason));
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package akkord.protocol.door.amqp.v10.link;
+
+import akkord.protocol.door.amqp.v10.codec.AmqpException;
+import akkord.protocol.door.amqp.v10.codec.Codec;
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import org.apache.qpid.protonj2.buffer.ProtonBuffer;
+import org.apache.qpid.protonj2.engine.OutgoingDelivery;
+import org.apache.qpid.protonj2.engine.Sender;
+import org.apache.qpid.protonj2.types.UnsignedLong;
+import org.apache.qpid.protonj2.types.transport.LinkError;
+import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the messages of a link on which the client receives. The engine gets each message in one call if the client's session window
+ * allows it, because every further call leaves an entry in the engine until the session ends.
+ */
+final class OutgoingTransfers {
+
+    /** The entries that the engine keeps for each continuation of an unsettled delivery. */
+    private static final long CONTINUATION_BYTES = 2_500;
+
+    private final Sender sender;
+    private final BooleanSupplier isSocketWritable;
+    private final LongConsumer countUntilClose;
+    private @Nullable ProtonBuffer rest;
+    private long nextTag;
+
+    /** @param countUntilClose counts bytes in the memory budget for as long as the connection lives */
+    OutgoingTransfers(Sender sender, BooleanSupplier isSocketWritable, LongConsumer countUntilClose) {
+        this.sender = sender;
+        this.isSocketWritable = isSocketWritable;
+        this.countUntilClose = countUntilClose;
+    }
+
+    boolean isPresettled() {
+        return sender.getSenderSettleMode() == SenderSettleMode.SETTLED;
+    }
+
+    int credit() {
+        return Math.max(0, sender.getCredit());
+    }
+
+    /** Whether a message is partly written. */
+    boolean isBusy() {
+        return rest != null;
+    }
+
+    /** Whether the client's credit and window, and the socket, have room. */
+    boolean canWrite() {
+        return sender.isSendable() && isSocketWritable.getAsBoolean();
+    }
+
+    /**
+     * Begins a delivery, for {@link #write}.
+     *
+     * @throws AmqpException if the client does not take messages of this size
+     */
+    OutgoingDelivery start(ByteString message) {
+        UnsignedLong bytesMax = sender.getRemoteMaxMessageSize();
+        if (bytesMax != null && bytesMax.longValue() > 0 && message.size() > bytesMax.longValue())
+            throw new AmqpException(
+                    LinkError.MESSAGE_SIZE_EXCEEDED,
+                    "the next message has " + message.size() + " bytes, but the link's max-message-size is "
+                            + bytesMax);
+        rest = Codec.buffer(message);
+        OutgoingDelivery delivery = sender.next()
+                .setTag(ByteBuffer.allocate(Long.BYTES).putLong(nextTag++).array());
+        return isPresettled() ? delivery.settle() : delivery;
+    }
+
+    /** Writes as much of the current message as fits. True if none of it is left. */
+    boolean write() {
+        ProtonBuffer bytes = rest;
+        if (bytes == null) return true;
+        if (!canWrite()) return false;
+        if (bytes.getReadOffset() > 0 && !isPresettled()) countUntilClose.accept(CONTINUATION_BYTES);
+        sender.current().writeBytes(bytes);
+        if (!bytes.isReadable()) rest = null;
+        return rest == null;
+    }
+}
