@@ -39,18 +39,22 @@ class StompFailoverTest {
                 StompClient follower = connect(3).subscribe(QueueLoad.TOPIC);
                 StompClient frozen = connect(2);
                 AmqpLoad amqp = new AmqpLoad(firstPort + NODES, NODES);
+                JmsLoad jms = new JmsLoad(firstPort + NODES, NODES);
                 QueueLoad load = new QueueLoad(firstPort, NODES)) {
             Received[] held = new Received[HELD_QUEUES];
             for (int queue = 0; queue < HELD_QUEUES; queue++) held[queue] = hold(holder, rival, "held-" + queue);
             hold(frozen, rival, "of-the-frozen-node");
             load.start();
             amqp.start();
+            jms.start();
             load.awaitProgress();
             amqp.awaitProgress();
+            jms.awaitProgress();
 
             cluster.node(1).kill9();
             load.awaitProgress();
             amqp.awaitProgress();
+            jms.awaitProgress();
             cluster.node(1).restart();
 
             awaitSpare(cluster, 2);
@@ -60,6 +64,7 @@ class StompFailoverTest {
             assertThat(takenOver.header("redelivered")).isEqualTo("true");
             load.awaitProgress();
             amqp.awaitProgress();
+            jms.awaitProgress();
             load.excuseConnectionsTo(2);
             RunningCluster.signal(cluster.node(2), "CONT");
 
@@ -70,13 +75,15 @@ class StompFailoverTest {
             }
             load.awaitProgress();
             amqp.awaitProgress();
+            jms.awaitProgress();
 
             for (Received message : held) holder.ack(message);
             rival.send("/queue/of-the-frozen-node", "the end");
             assertThat(rival.message().body()).as("the rival's next message").isEqualTo("the end");
             load.endAndCheck(follower);
             amqp.endAndCheck();
-            System.out.println(load + "; " + amqp);
+            jms.endAndCheck();
+            System.out.println(load + "; " + amqp + "; " + jms);
         }
     }
 
