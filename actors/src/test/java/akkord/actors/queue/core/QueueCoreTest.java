@@ -49,6 +49,23 @@ class QueueCoreTest {
     }
 
     @Test
+    void aSkippedMessageGoesOnlyToOtherConsumersEvenIfItIsNotTheirTurn() {
+        start(QueueOptions.DURABLE);
+        Worker selective = new Worker("a");
+        Worker other = new Worker("b");
+        arrive(2, 0, 0, NEVER);
+        selective.poll(1);
+        other.poll(1);
+        other.poll(1);
+        selective.send(Sync.Step.UPDATE, 1, List.of(new Settlement(Outcome.SKIP, List.of(new Span(0, 1)))));
+        selective.poll(1);
+        arrive(1, 0, 0, NEVER);
+
+        assertThat(selective.got).containsExactly(0L, 2L);
+        assertThat(other.got).containsExactly(1L, 0L);
+    }
+
+    @Test
     void aRequeuedMessageComesBeforeLaterOnesAndAfterHigherPriorities() {
         start(QueueOptions.builder().priorityMax(5).build());
         Worker worker = new Worker("a");
@@ -58,6 +75,23 @@ class QueueCoreTest {
         arrive(1, 5, 0, NEVER);
         worker.poll(10);
         assertThat(worker.got).containsExactly(0L, 3L, 0L, 1L, 2L);
+    }
+
+    @Test
+    void aSingleActiveConsumerThatStopsListeningStaysActiveUntilItHoldsNothing() {
+        start(QueueOptions.builder().singleActiveConsumer(true).build());
+        Worker active = new Worker("a");
+        Worker next = new Worker("b");
+        arrive(2, 0, 0, NEVER);
+        active.poll(1);
+        next.poll(10);
+
+        active.listens = false;
+        active.send(Sync.Step.UPDATE, 0, List.of());
+        assertThat(next.got).isEmpty();
+
+        active.settle(0, Outcome.RELEASE);
+        assertThat(next.got).containsExactly(0L, 1L);
     }
 
     @Test
@@ -250,6 +284,7 @@ class QueueCoreTest {
     private final class Worker {
         final String id;
         final List<Long> got = new ArrayList<>();
+        boolean listens = true;
         ErrorCode refusal;
         long number;
         long lastGrant;
@@ -268,7 +303,7 @@ class QueueCoreTest {
         }
 
         void send(Sync.Step step, int room, List<Settlement> settlements) {
-            Sync sync = new Sync(id, id, ++number, step, true, false, lastGrant, room, settlements, List.of());
+            Sync sync = new Sync(id, id, ++number, step, listens, false, lastGrant, room, settlements, List.of());
             core.handle(new KeeperRequest.Consume(sync), this::onReply, now);
             decide();
         }
