@@ -303,10 +303,25 @@ step('a queue is created, counted, looked into and purged', async () => {
   await see('No message is ready.');
 });
 
+step('an exchange is created, bound and unbound', async () => {
+  await visit('exchanges');
+  await press('Create exchange');
+  await fill({ exchange: 'shop' });
+  await submit('Create');
+  await press('Bind');
+  await fill({ source: 'shop', destination: 'jobs', key: MARKUP });
+  await submit('Bind');
+  await see(MARKUP, region('Bindings'));
+  assert.equal(await planted(), 0);
+  await press('Unbind');
+  await submit('Unbind');
+  await see('No bindings.');
+});
+
 step('no page is wider than a phone', async () => {
   await page.setViewportSize({ width: 360, height: 740 });
   const pages = { cluster: 'free of', topics: GROUP, 'topics/orders': 'hay', groups: GROUP, story: 'topic created' };
-  Object.assign(pages, { queues: 'jobs', 'queues/jobs': 'No message is ready.' });
+  Object.assign(pages, { exchanges: 'amq.topic', queues: 'jobs', 'queues/jobs': 'No message is ready.' });
   Object.assign(pages, { transactions: TRANSACTION, balance: 'Nothing needs', 'cluster/1': 'message.max', 'security/quotas': 'no quotas' });
   for (const [path, text] of Object.entries({ ...pages, [`groups/${encodeURIComponent(GROUP)}`]: 'longest pause' })) {
     await visit(path);

@@ -2,6 +2,7 @@ package akkord.system;
 
 import akkord.protocol.security.Caller;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.services.client.Client;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorRow;
 import akkord.protocol.services.node.NodeServices;
@@ -77,9 +78,11 @@ final class EmbeddedNode {
 
     /** A connection of that user. */
     Queues queues(String user) {
-        return services.join()
-                .client(Login.permanent(Caller.user(user, InetAddress.getLoopbackAddress()), ""))
-                .queues();
+        return client(user).queues();
+    }
+
+    Client client(String user) {
+        return services.join().client(Login.permanent(Caller.user(user, InetAddress.getLoopbackAddress()), ""));
     }
 
     Outcome run(String... arguments) {

@@ -6,6 +6,8 @@ import akkord.system.stomp.StompClient;
 import akkord.system.stomp.StompClient.Received;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -13,13 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Durable queues and a topic on three nodes, under the load of STOMP clients: node 1 is killed, node 2 is frozen, and node 1 is
- * stopped. A consumer on node 3 holds a message of several queues all the while.
+ * stopped. A consumer on node 3 holds a message of several queues all the while. Bindings that are made during the faults count at
+ * every node.
  */
 @Tag("faults")
 class StompFailoverTest {
 
     private static final int NODES = 3;
     private static final int HELD_QUEUES = 4;
+    private static final String FANOUT = "/exchange/amq.fanout";
     private static final Duration WITHIN = Duration.ofSeconds(180);
 
     private final int firstPort = Ports.freeInARow(NODES);
@@ -42,21 +46,31 @@ class StompFailoverTest {
             Received[] held = new Received[HELD_QUEUES];
             for (int queue = 0; queue < HELD_QUEUES; queue++) held[queue] = hold(holder, rival, "held-" + queue);
             hold(frozen, rival, "of-the-frozen-node");
+            frozen.send(FANOUT, "node 2 has a copy of the bindings");
             load.start();
             load.awaitProgress();
 
             cluster.node(1).kill9();
             load.awaitProgress();
+            bind("bound-after-the-kill");
+            frozen.send(FANOUT, "first");
             cluster.node(1).restart();
 
             awaitSpare(cluster, 2);
+            StompClient early = connect(2).send("/exchange/amq.headers", "opens the virtual host");
+            boolean isSecondConfirmed;
             RunningCluster.signal(cluster.node(2), "STOP");
             Received takenOver = rival.message();
             assertThat(takenOver.body()).isEqualTo("of-the-frozen-node");
             assertThat(takenOver.header("redelivered")).isEqualTo("true");
             load.awaitProgress();
             load.excuseConnectionsTo(2);
-            RunningCluster.signal(cluster.node(2), "CONT");
+            bind("bound-in-the-freeze");
+            try (StompClient waiting = early) {
+                waiting.write(StompClient.frame("SEND", "second", "destination:" + FANOUT, "receipt:thawed"));
+                RunningCluster.signal(cluster.node(2), "CONT");
+                isSecondConfirmed = waiting.read().command().equals("RECEIPT");
+            }
 
             awaitSpare(cluster, 1);
             try (StompClient idle = connect(1)) {
@@ -68,6 +82,10 @@ class StompFailoverTest {
             for (Received message : held) holder.ack(message);
             rival.send("/queue/of-the-frozen-node", "the end");
             assertThat(rival.message().body()).as("the rival's next message").isEqualTo("the end");
+            rival.send(FANOUT, "last");
+            assertThat(drain("bound-after-the-kill")).contains("first");
+            List<String> afterFreeze = drain("bound-in-the-freeze");
+            if (isSecondConfirmed) assertThat(afterFreeze).contains("second");
             load.endAndCheck(follower);
             System.out.println(load);
         }
@@ -79,6 +97,28 @@ class StompFailoverTest {
         Received message = holder.message();
         rival.subscribe("/queue/" + queue, "id:" + queue);
         return message;
+    }
+
+    /** Repeats the subscription while the cluster is not ready for a new queue. */
+    private void bind(String queue) {
+        Eventually.holds("the queue " + queue + " is bound", WITHIN, () -> {
+            try (StompClient client = connect(3)) {
+                return client.request(
+                                "SUBSCRIBE", "", "id:s", "destination:" + FANOUT, "x-queue-name:" + queue, "ack:client")
+                        .command()
+                        .equals("RECEIPT");
+            }
+        });
+    }
+
+    /** The bodies before "last". */
+    private List<String> drain(String queue) {
+        List<String> bodies = new ArrayList<>();
+        try (StompClient client = connect(3).subscribe("/amq/queue/" + queue)) {
+            for (Received next = client.message(); !next.body().equals("last"); next = client.message())
+                bodies.add(next.body());
+        }
+        return bodies;
     }
 
     private static void awaitSpare(RunningCluster cluster, int nodeId) {

@@ -8,6 +8,7 @@ import akkord.sharding.cli.group.GroupCommand;
 import akkord.sharding.cli.mqtt.MqttCommand;
 import akkord.sharding.cli.produce.ProduceCommand;
 import akkord.sharding.cli.query.QueryCommand;
+import akkord.sharding.cli.queue.ExchangeCommand;
 import akkord.sharding.cli.queue.QueueCommand;
 import akkord.sharding.cli.schema.SchemaCommand;
 import akkord.sharding.cli.security.AclCommand;
@@ -47,6 +48,7 @@ public final class AkkordCommand implements Runnable {
             ExampleCommand.class,
             GroupCommand.class,
             QueueCommand.class,
+            ExchangeCommand.class,
             TransactionCommand.class,
             SchemaCommand.class,
             ClusterCommand.class,

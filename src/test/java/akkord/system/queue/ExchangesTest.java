@@ -201,6 +201,36 @@ class ExchangesTest {
         assertThat(client.ready("watching")).containsExactly("once");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLimitInBytesDropsTheOldestOrRefusesAndDeadLettersTheNewest(boolean durable) throws Exception {
+        String dropping = client.queue("dropping-" + durable, durable, Map.of("x-max-length-bytes", 10));
+        String refused = client.queue("refused-" + durable, false, PLAIN);
+        String refusing = client.queue(
+                "refusing-" + durable,
+                durable,
+                Map.of(
+                        "x-max-length-bytes",
+                        10,
+                        "x-overflow",
+                        "reject-publish-dlx",
+                        "x-dead-letter-exchange",
+                        "",
+                        "x-dead-letter-routing-key",
+                        refused));
+        for (String body : List.of("1", "22222", "3333")) {
+            client.publish("", dropping, body);
+            client.publish("", refusing, body);
+        }
+
+        client.publish("", dropping, "44");
+        assertFails(client.host.publish("", message(refusing, "44", PLAIN)), FULL, "10 bytes");
+
+        assertThat(client.ready(dropping)).containsExactly("3333", "44");
+        assertThat(client.ready(refusing)).containsExactly("1", "22222", "3333");
+        assertThat(new Inbox(client.queues, refused, 1).accept(1)).containsExactly("44");
+    }
+
     @Test
     void aTransactionStoresAndSettlesOnlyAtItsCommit() throws Exception {
         client.queue("tx-in", true, PLAIN);

@@ -26,27 +26,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A connection to a virtual host, as a door has it, with calls that wait for their result. */
-final class TestConnection implements Connection, AutoCloseable {
+public final class TestConnection implements Connection, AutoCloseable {
 
-    final CompletableFuture<String> closed = new CompletableFuture<>();
-    final VirtualHost host;
-    final Queues queues;
-    final Exchanges exchanges;
+    public final CompletableFuture<String> closed = new CompletableFuture<>();
+    public final CompletableFuture<String> blocked = new CompletableFuture<>();
+    public final VirtualHost host;
+    public final Queues queues;
+    public final Exchanges exchanges;
 
-    TestConnection(Client client, String virtualHost) {
+    public TestConnection(Client client, String virtualHost) {
         host = await(client.virtualHost(virtualHost, this));
         queues = host.queues();
         exchanges = host.exchanges();
     }
 
-    static QueueMessage message(String key, String body, Map<String, Object> headers) {
+    public static QueueMessage message(String key, String body, Map<String, Object> headers) {
         return new QueueMessage(
                 ByteString.copyFromUtf8(key),
                 ByteString.copyFromUtf8(body),
                 new MessageFields(Map.of(), headers, Map.of()).toRecord());
     }
 
-    static void assertFails(CompletionStage<?> call, BrokerFailure.Kind kind, String text) {
+    public static void assertFails(CompletionStage<?> call, BrokerFailure.Kind kind, String text) {
         Throwable thrown = catchThrowable(() -> await(call));
         assertThat(thrown).as("the failure of the call").isNotNull();
         BrokerFailure failure = BrokerFailure.of(thrown);
@@ -60,6 +61,11 @@ final class TestConnection implements Connection, AutoCloseable {
     }
 
     @Override
+    public void blocked(String reason) {
+        blocked.complete(reason);
+    }
+
+    @Override
     public void forceClose(String reason) {
         closed.complete(reason);
     }
@@ -69,30 +75,30 @@ final class TestConnection implements Connection, AutoCloseable {
         host.close();
     }
 
-    void exchange(String name, ExchangeType type) {
+    public void exchange(String name, ExchangeType type) {
         await(exchanges.declare(Exchange.durable(name, type)));
     }
 
     /** Returns the queue's name. */
-    String queue(String name, boolean durable, Map<String, Object> arguments) {
+    public String queue(String name, boolean durable, Map<String, Object> arguments) {
         return await(queues.declare(name, QueueArguments.options(durable, false, false, arguments)))
                 .name();
     }
 
-    void bind(String exchange, String queue, String key) {
+    public void bind(String exchange, String queue, String key) {
         await(exchanges.bind(Binding.toQueue(exchange, queue, key)));
     }
 
-    void bind(Endpoint from, Endpoint to, String key) {
+    public void bind(Endpoint from, Endpoint to, String key) {
         await(exchanges.bind(new Binding(from, to, key, FieldTable.EMPTY)));
     }
 
-    Routed publish(String exchange, String key, String body) {
+    public Routed publish(String exchange, String key, String body) {
         return await(host.publish(exchange, message(key, body, Map.of())));
     }
 
     /** The bodies of the ready messages. */
-    List<String> ready(String queue) {
+    public List<String> ready(String queue) {
         return await(queues.browse(queue, 0, 200)).stream().map(Inbox::body).toList();
     }
 }

@@ -94,6 +94,30 @@ class StompTest {
     }
 
     @Test
+    void anExchangeReachesItsSubscribersAndThroughAmqTopicThoseOfTopics() {
+        StompClient one = connect().subscribe("/exchange/amq.fanout");
+        StompClient durable = connect().subscribe("/exchange/amq.fanout/any", "x-queue-name:fanned-out", "ack:client");
+        StompClient ofTopic = connect().subscribe("/topic/buried.*");
+        StompClient worker = connect()
+                .subscribe(
+                        "/queue/to-bury",
+                        "ack:client-individual",
+                        "x-dead-letter-exchange:amq.topic",
+                        "x-dead-letter-routing-key:buried.job");
+
+        connect().send("/exchange/amq.fanout/key", "to all", "priority:3").send("/queue/to-bury", "job");
+        worker.nack(worker.message(), "requeue:false");
+
+        assertThat(one.message().headers()).contains(entry("akkord-key", "key"), entry("priority", "3"));
+        assertThat(durable.bodies(1)).containsExactly("to all");
+        assertThat(ofTopic.message().headers()).contains(entry("destination", "/topic/buried.job"));
+        assertThat(connect()
+                        .request("SEND", "", "destination:/exchange/absent/key")
+                        .body())
+                .contains("no exchange 'absent'");
+    }
+
+    @Test
     void aTopicSubscriptionGetsTheNewMessagesThatItsPatternMatchesInTheirPublishersOrder() {
         StompClient publisher = connect().send("/topic/shop.eu.old", "before");
         StompClient one = connect().subscribe("/topic/shop.*.paid");

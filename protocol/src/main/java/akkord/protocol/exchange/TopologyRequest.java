@@ -22,9 +22,10 @@ public sealed interface TopologyRequest {
      * @param process the node's incarnation
      * @param imageVersion of a metadata image that lists this incarnation
      * @param log with {@code position}: where the last reply ended; 0 at first
+     * @param loading whether the node still routes with a copy from an earlier log, and so acknowledges nothing
      * @param waits whether the reply may wait for a change, at most for a fraction of the lease
      */
-    record Follow(int node, String process, long imageVersion, long log, int position, boolean waits)
+    record Follow(int node, String process, long imageVersion, long log, int position, boolean loading, boolean waits)
             implements TopologyRequest {}
 
     /** The node has stopped routing. Answered with {@link TopologyReply.Done}. */

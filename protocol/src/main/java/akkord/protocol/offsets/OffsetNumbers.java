@@ -23,6 +23,17 @@ public final class OffsetNumbers {
         }
     }
 
+    /** The sum of the numbers of these offsets. */
+    public long sum(OffsetSet offsets) {
+        long sum = 0;
+        for (int digit = 0; digit < digits.size(); digit++) {
+            OffsetSet without = offsets.between(0, Long.MAX_VALUE);
+            without.removeAll(digits.get(digit));
+            sum += (offsets.size() - without.size()) << digit;
+        }
+        return sum;
+    }
+
     public void clear(OffsetSet offsets) {
         for (OffsetSet digit : digits) digit.removeAll(offsets);
     }

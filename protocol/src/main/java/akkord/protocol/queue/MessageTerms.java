@@ -7,11 +7,17 @@ import java.util.List;
  * When and in which order a queue delivers a message, as its headers and the queue's options say.
  *
  * @param dueMillis the earliest delivery; 0 for at once
- * @param expiresMillis {@link #NEVER} if the message does not expire
+ * @param expiresMillis {@link #NEVER} if the message does not expire, or {@link #UNLESS_TAKEN}
  */
 public record MessageTerms(int priority, long dueMillis, long expiresMillis) {
 
     public static final long NEVER = Long.MAX_VALUE;
+
+    /** The expiry of a message whose lifetime is 0: it is only for a consumer that is waiting, and expires if it returns. */
+    public static final long UNLESS_TAKEN = -1;
+
+    /** How long such a message waits if the queue has a consumer, whose request for more may be on its way. */
+    public static final long TAKEN_WITHIN_MILLIS = 500;
 
     public static final MessageTerms PLAIN = new MessageTerms(0, 0, NEVER);
 
@@ -25,8 +31,15 @@ public record MessageTerms(int priority, long dueMillis, long expiresMillis) {
                 Math.min(
                         after(waitsFrom, MessageHeaders.number(headers, MessageHeaders.TTL)),
                         after(0, MessageHeaders.number(headers, MessageHeaders.EXPIRES_AT))));
+        if (expires == waitsFrom) expires = UNLESS_TAKEN;
         long priority = Math.max(0, MessageHeaders.number(headers, MessageHeaders.PRIORITY));
         return new MessageTerms((int) Math.min(priority, queue.priorityMax()), due, expires);
+    }
+
+    /** When a message with the expiry {@link #UNLESS_TAKEN} that enters its queue now expires. */
+    public static long takenByMillis(long dueMillis, boolean hasConsumer, long nowMillis) {
+        if (dueMillis > nowMillis) return dueMillis + TAKEN_WITHIN_MILLIS;
+        return hasConsumer ? nowMillis + TAKEN_WITHIN_MILLIS : nowMillis - 1;
     }
 
     /** The earliest delivery of a record; 0 if it has no delay. */

@@ -96,6 +96,16 @@ public record QueueOptions(
                 changed);
     }
 
+    public boolean rejectsWhenFull() {
+        return overflow != Overflow.DROP_HEAD && (lengthMax != NONE || bytesMax != NONE);
+    }
+
+    /** The limits in words, for a refusal. */
+    public String capacityText() {
+        return (lengthMax == NONE ? "" : lengthMax + " ") + "ready messages"
+                + (bytesMax == NONE ? "" : " of " + bytesMax + " bytes in all");
+    }
+
     /** Whether rejected, expired and dropped messages go anywhere. */
     public boolean hasDeadLetters() {
         return !deadLetterQueue.isEmpty() || deadLetterExchange != null;

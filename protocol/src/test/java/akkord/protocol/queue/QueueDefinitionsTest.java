@@ -42,7 +42,7 @@ class QueueDefinitionsTest {
     @CsvSource(delimiter = '|', textBlock = """
             name=q&ttl-ms=-5        | ttl-ms is -5, expected 0 to
             name=q&max-priority=256 | max-priority is 256, expected 0 to 255
-            name=q&overflow=block   | expected one of [drop-head, reject-publish]
+            name=q&overflow=block   | expected one of [drop-head, reject-publish, reject-publish-dlx]
             name=q&color=red        | there is no option color
             name=q&name=q           | distinct KEY=VALUE pairs
             ttl-ms=5                | has no name

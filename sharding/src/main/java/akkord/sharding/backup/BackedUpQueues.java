@@ -2,10 +2,13 @@ package akkord.sharding.backup;
 
 import akkord.protocol.grpc.v1.BackupQueue;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.BackupVirtualHost;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueOptions;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,21 +32,33 @@ final class BackedUpQueues {
         return offset -> offset >= queue.getKnownBelow() || unsettled.contains(offset);
     }
 
-    /** The queues among the topics. A dead-letter queue comes before its sources, whose messages may expire as soon as they start. */
-    static List<BackupTopic> inStartOrder(List<BackupTopic> topics) {
+    /**
+     * The queues among the topics. A queue that gets dead letters comes before their sources, whose messages may expire as soon as they
+     * start. In a cycle, a queue with a lifetime for its messages comes last.
+     */
+    static List<BackupTopic> inStartOrder(List<BackupTopic> topics, List<BackupVirtualHost> hosts) {
         Map<String, BackupTopic> waiting = new HashMap<>();
         for (BackupTopic topic : topics)
-            QueueConfig.of(topic.getConfigMap()).ifPresent(queue -> waiting.put(queue.name(), topic));
+            if (isQueue(topic)) waiting.put(queue(topic).name(), topic);
+        List<QueueConfig> expiringFirst = waiting.values().stream()
+                .map(BackedUpQueues::queue)
+                .sorted(Comparator.comparing(queue -> queue.options().ttlMillis() == QueueOptions.NONE))
+                .toList();
         List<BackupTopic> ordered = new ArrayList<>();
-        for (String name : List.copyOf(waiting.keySet())) {
-            int start = ordered.size();
-            for (BackupTopic next = waiting.remove(name); next != null; next = waiting.remove(deadLetterQueue(next)))
-                ordered.add(start, next);
-        }
+        for (QueueConfig queue : expiringFirst) addAfterTargets(queue.name(), waiting, hosts, ordered);
         return ordered;
     }
 
-    private static String deadLetterQueue(BackupTopic queue) {
-        return QueueConfig.of(queue.getConfigMap()).orElseThrow().options().deadLetterQueue();
+    private static void addAfterTargets(
+            String name, Map<String, BackupTopic> waiting, List<BackupVirtualHost> hosts, List<BackupTopic> ordered) {
+        BackupTopic topic = waiting.remove(name);
+        if (topic == null) return;
+        for (String target : BackedUpExchanges.deadLetterTargets(queue(topic), hosts))
+            addAfterTargets(target, waiting, hosts, ordered);
+        ordered.add(topic);
+    }
+
+    private static QueueConfig queue(BackupTopic topic) {
+        return QueueConfig.of(topic.getConfigMap()).orElseThrow();
     }
 }

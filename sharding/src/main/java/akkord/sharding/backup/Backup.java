@@ -62,6 +62,7 @@ public final class Backup {
                             .toList()));
             BackupContents.Builder whole = TopicSelection.withTopics(cut, copied).toBuilder();
             SchemaBackup.take(cluster, folder.schemas()).ifPresent(whole::setSchemas);
+            if (topics.isEmpty()) whole.addAllVirtualHosts(BackedUpExchanges.take(cluster, copied));
             BackupContents contents = whole.build();
             folder.finish(contents);
             return contents;

@@ -128,6 +128,8 @@ public final class Restore {
         // restore group settings before creating topics: this cluster may have other limits for them
         for (BackupGroup group : contents.getGroupsList())
             if (group.getConfigCount() > 0) send(group.toBuilder().clearOffsets());
+        BackedUpExchanges exchanges = new BackedUpExchanges(node, contents);
+        exchanges.restoreExchanges();
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
@@ -141,7 +143,12 @@ public final class Restore {
             for (BackupGroup group : contents.getGroupsList()) restore(group);
             for (BackupTopic topic : contents.getTopicsList())
                 if (!BackedUpQueues.isQueue(topic) && !MqttStateRestore.isState(topic)) configure(topic);
-            for (BackupTopic queue : BackedUpQueues.inStartOrder(contents.getTopicsList())) configure(queue);
+            exchanges.bindExchangesAndTopics();
+            for (BackupTopic queue :
+                    BackedUpQueues.inStartOrder(contents.getTopicsList(), contents.getVirtualHostsList())) {
+                configure(queue);
+                exchanges.bindQueue(queue);
+            }
             // nodes begin to serve MQTT when its state topic is compacted, and then need the other topics and queues
             for (BackupTopic topic : contents.getTopicsList()) if (MqttStateRestore.isState(topic)) configure(topic);
         } catch (IOException | ServerRefusedException failed) {

@@ -16,7 +16,7 @@ final class TopicSelection {
     private TopicSelection() {}
 
     /**
-     * The named topics and the groups that read them, without the cluster's settings; everything if no topic is named.
+     * The named topics and the groups that read them, without the cluster's settings and exchanges; everything if no topic is named.
      *
      * @param source "cluster" or "backup", for the error message about a missing topic
      */
@@ -36,6 +36,7 @@ final class TopicSelection {
                 .toList();
         return some.toBuilder()
                 .clearConfig()
+                .clearVirtualHosts()
                 .clearGroups()
                 .addAllGroups(readers)
                 .build();

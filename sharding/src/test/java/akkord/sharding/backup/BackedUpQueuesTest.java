@@ -38,7 +38,7 @@ class BackedUpQueuesTest {
                 queue("x", "y"),
                 queue("y", "x"),
                 BackupTopic.newBuilder().setName("plain").build());
-        assertThat(BackedUpQueues.inStartOrder(topics))
+        assertThat(BackedUpQueues.inStartOrder(topics, List.of()))
                 .map(BackupTopic::getName)
                 .containsExactlyInAnyOrder("a", "b", "c", "d", "x", "y")
                 .containsSubsequence("b", "c", "a")

@@ -39,7 +39,9 @@ final class ChangeLog {
 
     /** How many of this actor's changes the node has. */
     long sequenceOf(TopologyRequest.Follow node) {
-        return node.log() == id && node.position() >= baseSize ? baseSequence + node.position() - baseSize : BEHIND;
+        return node.log() == id && !node.loading() && node.position() >= baseSize
+                ? baseSequence + node.position() - baseSize
+                : BEHIND;
     }
 
     /** Whether a new log is worth the copy that every node then makes. */

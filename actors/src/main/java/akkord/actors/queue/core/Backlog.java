@@ -37,11 +37,14 @@ final class Backlog {
 
     private final OffsetSet delayed;
 
-    /** Held messages that have expired, and die if they return. */
+    /** Messages that die if they return from a consumer: they have expired while held, or have the lifetime 0. */
     private final OffsetSet expired;
 
     private final Map<DeathReason, OffsetSet> letters = new EnumMap<>(DeathReason.class);
     private final OffsetNumbers priorities;
+
+    /** The bytes of each body; empty unless the queue limits them. */
+    private final OffsetNumbers sizes;
 
     /** See {@link akkord.protocol.queue.keeper.Offer#mark}. */
     private final OffsetNumbers marks;
@@ -64,7 +67,8 @@ final class Backlog {
                 List.of(),
                 List.of(),
                 List.of(),
-                0));
+                0,
+                List.of()));
     }
 
     Backlog(StoredBacklog stored) {
@@ -78,6 +82,7 @@ final class Backlog {
         dueTimes = Schedule.fromBytes(stored.dueTimes());
         expiryTimes = Schedule.fromBytes(stored.expiryTimes());
         dead = stored.dead();
+        sizes = OffsetNumbers.fromBytes(stored.sizes());
     }
 
     StoredBacklog stored() {
@@ -91,13 +96,16 @@ final class Backlog {
                 marks.toBytes(),
                 dueTimes.toBytes(),
                 expiryTimes.toBytes(),
-                dead);
+                dead,
+                sizes.toBytes());
     }
 
     void arrive(Arrival arrival) {
         Span span = arrival.span();
         open.add(span);
         if (arrival.priority() > 0) Span.forEach(List.of(span), offset -> priorities.set(offset, arrival.priority()));
+        if (arrival.bodyBytes() > 0) Span.forEach(List.of(span), offset -> sizes.set(offset, arrival.bodyBytes()));
+        if (arrival.once()) expired.add(span);
         if (arrival.dueMillis() > 0) delay(span, arrival.dueMillis());
         else lane(arrival.priority()).add(span);
         if (arrival.expiresMillis() != MessageTerms.NEVER) expiryTimes.add(arrival.expiresMillis(), span);
@@ -143,6 +151,7 @@ final class Backlog {
         open.remove(offset);
         expired.remove(offset);
         priorities.set(offset, 0);
+        sizes.set(offset, 0);
         marks.set(offset, 0);
         pruneTimers();
     }
@@ -243,6 +252,20 @@ final class Backlog {
         return total(ready);
     }
 
+    long readyBytes() {
+        return ready.values().stream().mapToLong(sizes::sum).sum();
+    }
+
+    /** How many of the oldest ready messages must go, so that the others have at most {@code bytesMax}. */
+    long countAbove(long bytesMax) {
+        long count = 0;
+        for (long excess = readyBytes() - bytesMax, offset = -1; excess > 0; count++) {
+            offset = nextReady(offset + 1);
+            excess -= sizes.get(offset);
+        }
+        return count;
+    }
+
     long delayedCount() {
         return delayed.size();
     }
@@ -272,6 +295,7 @@ final class Backlog {
         for (OffsetSet lane : ready.values()) lane.removeAll(offsets);
         for (OffsetSet ofReason : letters.values()) ofReason.removeAll(offsets);
         priorities.clear(offsets);
+        sizes.clear(offsets);
         marks.clear(offsets);
         pruneTimers();
     }

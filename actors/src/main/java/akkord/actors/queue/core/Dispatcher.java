@@ -20,8 +20,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,7 @@ final class Dispatcher {
 
     private final Map<String, Request> polls = new LinkedHashMap<>();
     private long turns;
+    private boolean hasPriorities;
 
     private record Request(Holder holder, Presence presence, Sync sync, Consumer<KeeperReply> to) {}
 
@@ -51,6 +54,9 @@ final class Dispatcher {
         int silentTicks;
         long latestNumber;
         long lastTurn;
+        int priority;
+        /** The room of its last request that no grant has used. */
+        long room;
         /** The messages that the consumer has settled with {@link Outcome#SKIP}. */
         OffsetSet skipped = new OffsetSet();
     }
@@ -71,6 +77,9 @@ final class Dispatcher {
         }
         presence.latestNumber = sync.number();
         presence.silentTicks = 0;
+        presence.priority = sync.priority();
+        presence.room = sync.room();
+        hasPriorities |= sync.priority() != 0;
         Request replaced = removeRequest(holder.id);
         if (replaced != null)
             out.refuse(replaced.to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the consumer has sent a later request");
@@ -88,7 +97,8 @@ final class Dispatcher {
     void dispatch(boolean singleActiveConsumer) {
         long ready = Math.min(state.backlog().readyCount(), GRANTED_PER_DECISION_MAX);
         List<Request> candidates = ready > 0 ? candidates(singleActiveConsumer) : List.of();
-        for (int left = (int) ready; left > 0 && !candidates.isEmpty(); ) left -= grant(candidates, left);
+        for (int left = (int) ready; left > 0 && !candidates.isEmpty(); )
+            left -= grant(ofHighestPriority(candidates), left);
         urgent.values().forEach(this::answer);
         urgent.clear();
     }
@@ -177,7 +187,34 @@ final class Dispatcher {
                         && request.sync.lastGrant() >= request.holder.grant
                         && (only == null || only == request.holder)) candidates.add(request);
         candidates.sort(Comparator.comparingLong(request -> request.presence.lastTurn));
+        if (hasPriorities && only == null) {
+            int awaited = highestAwaitedPriority(candidates);
+            candidates.removeIf(request -> request.holder.listens && request.sync.priority() < awaited);
+            candidates.sort(Comparator.comparingInt((Request request) -> request.sync.priority())
+                    .reversed());
+        }
         return candidates;
+    }
+
+    /** Of the consumers that have room, and whose next request is on its way. One that has missed a tick is not waited for. */
+    private int highestAwaitedPriority(List<Request> candidates) {
+        Set<Holder> present = candidates.stream().map(Request::holder).collect(Collectors.toSet());
+        int highest = Integer.MIN_VALUE;
+        for (Holder holder : state.consumers()) {
+            Presence presence = presence(holder);
+            if (holder.listens && presence.room > 0 && presence.silentTicks <= 1 && !present.contains(holder))
+                highest = Math.max(highest, presence.priority);
+        }
+        return highest;
+    }
+
+    /** A view of the first candidates. */
+    private static List<Request> ofHighestPriority(List<Request> candidates) {
+        int count = 1;
+        while (count < candidates.size()
+                && candidates.get(count).sync.priority()
+                        == candidates.get(0).sync.priority()) count++;
+        return candidates.subList(0, count);
     }
 
     /**
@@ -203,7 +240,9 @@ final class Dispatcher {
             Request request = candidates.get(served);
             List<Span> offsets = state.backlog().peek(shares[served], request.presence.skipped);
             if (offsets.isEmpty()) continue;
-            for (Span span : offsets) granted += span.count();
+            long count = offsets.stream().mapToLong(Span::count).sum();
+            granted += count;
+            request.presence.room -= count;
             out.emit(new Granted(request.holder.id, offsets));
             request.presence.lastTurn = ++turns;
             if (polls.remove(request.holder.id) != null) urgent.put(request.holder.id, request);

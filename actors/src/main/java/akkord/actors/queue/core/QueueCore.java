@@ -11,6 +11,7 @@ import akkord.actors.queue.core.QueueEvent.Truncated;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.Arrival;
 import akkord.protocol.queue.keeper.KeeperReply;
@@ -104,7 +105,7 @@ public final class QueueCore {
             out.refuse(each.to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the queue is still reading its log; try again");
         catchingUp.clear();
         if (!isCopying && !hasLettersToCopy()) refusedLetters = new OffsetSet();
-        if (state.consumers().stream().anyMatch(holder -> holder.listens)) lastUsedMillis = nowMillis;
+        if (hasListener()) lastUsedMillis = nowMillis;
         if (options.unusedMillis() != QueueOptions.NONE && nowMillis - lastUsedMillis >= options.unusedMillis())
             out.add(new QueueEffect.DeleteQueue());
     }
@@ -164,8 +165,10 @@ public final class QueueCore {
     private void advance(long nowMillis) {
         if (state.backlog().nextTimerMillis() <= nowMillis) out.emit(new TimePassed(policy(nowMillis)));
         dispatcher.dispatch(options.singleActiveConsumer());
-        if (options.lengthMax() == QueueOptions.NONE || options.overflow() != QueueOptions.Overflow.DROP_HEAD) return;
-        long excess = state.backlog().readyCount() - options.lengthMax();
+        if (options.overflow() != QueueOptions.Overflow.DROP_HEAD) return;
+        long excess = Math.max(
+                options.lengthMax() == QueueOptions.NONE ? 0 : state.backlog().readyCount() - options.lengthMax(),
+                options.bytesMax() == QueueOptions.NONE ? 0 : state.backlog().countAbove(options.bytesMax()));
         if (excess > 0) out.emit(new Dropped(excess, policy(nowMillis)));
     }
 
@@ -184,7 +187,11 @@ public final class QueueCore {
             if (state.start() < Math.min(report.logStart(), state.end())) out.emit(new Trimmed(report.logStart()));
             if (report.to() > state.end() && !isFull())
                 out.emit(new Arrived(
-                        withoutPastDelays(report.arrivals(), nowMillis), report.to(), report.leaderEpoch()));
+                        report.arrivals().stream()
+                                .map(each -> asOf(nowMillis, each))
+                                .toList(),
+                        report.to(),
+                        report.leaderEpoch()));
         }
         out.answer(to, new KeeperReply.Position(state.start(), state.end(), state.leaderEpoch(), isFull()));
     }
@@ -196,17 +203,28 @@ public final class QueueCore {
         out.emit(new Truncated(end));
     }
 
-    private static List<Arrival> withoutPastDelays(List<Arrival> arrivals, long nowMillis) {
-        return arrivals.stream()
-                .map(each -> each.dueMillis() > nowMillis
-                        ? each
-                        : new Arrival(each.first(), each.count(), each.priority(), 0, each.expiresMillis()))
-                .toList();
+    /** Drops a delay that has passed, and gives messages with the lifetime 0 their expiry. */
+    private Arrival asOf(long nowMillis, Arrival each) {
+        boolean once = each.expiresMillis() == MessageTerms.UNLESS_TAKEN;
+        long expires =
+                once ? MessageTerms.takenByMillis(each.dueMillis(), hasListener(), nowMillis) : each.expiresMillis();
+        return new Arrival(
+                each.first(),
+                each.count(),
+                each.priority(),
+                each.dueMillis() > nowMillis ? each.dueMillis() : 0,
+                expires,
+                each.bodyBytes(),
+                once);
+    }
+
+    private boolean hasListener() {
+        return state.consumers().stream().anyMatch(holder -> holder.listens);
     }
 
     private void onCount(Consumer<KeeperReply> to, long nowMillis) {
         advance(nowMillis);
-        out.answer(to, new KeeperReply.Counted(state.counts()));
+        out.answer(to, new KeeperReply.Counted(state.counts(), state.backlog().readyBytes()));
     }
 
     private void onPurge(long end, Consumer<KeeperReply> to, long nowMillis) {

@@ -22,7 +22,8 @@ public record QueueSnapshot(
             List<byte[]> marks,
             List<byte[]> dueTimes,
             List<byte[]> expiryTimes,
-            long dead) {}
+            long dead,
+            List<byte[]> sizes) {}
 
     /** See the fields of {@link Holder}. */
     public record StoredConsumer(

@@ -49,6 +49,41 @@ class QueueCoreTest {
     }
 
     @Test
+    void aConsumerOfALowerPriorityGetsOnlyWhatTheHigherOneHasNoRoomFor() {
+        start(QueueOptions.DURABLE);
+        Worker low = new Worker("low");
+        Worker high = new Worker("high");
+        high.priority = 5;
+        low.poll(10);
+        high.poll(3);
+        arrive(1, 0, 0, NEVER);
+        arrive(3, 0, 0, NEVER);
+        assertThat(low.got)
+                .as("while the next request of the higher one is on its way")
+                .isEmpty();
+
+        high.poll(2);
+
+        assertThat(high.got).containsExactly(0L, 1L, 2L);
+        assertThat(low.got).containsExactly(3L);
+    }
+
+    @Test
+    void aMessageWithTheLifetimeZeroIsOnlyForAWaitingConsumer() {
+        start(QueueOptions.DURABLE);
+        arrive(1, 0, 0, MessageTerms.UNLESS_TAKEN);
+        Worker worker = new Worker("a");
+        worker.poll(1);
+        arrive(2, 0, 0, MessageTerms.UNLESS_TAKEN);
+        worker.settle(1, Outcome.RELEASE);
+        now += MessageTerms.TAKEN_WITHIN_MILLIS;
+        worker.poll(10);
+
+        assertThat(worker.got).containsExactly(1L);
+        assertThat(counts().deadTotal()).isEqualTo(3);
+    }
+
+    @Test
     void aSkippedMessageGoesOnlyToOtherConsumersEvenIfItIsNotTheirTurn() {
         start(QueueOptions.DURABLE);
         Worker selective = new Worker("a");
@@ -285,6 +320,7 @@ class QueueCoreTest {
         final String id;
         final List<Long> got = new ArrayList<>();
         boolean listens = true;
+        int priority;
         ErrorCode refusal;
         long number;
         long lastGrant;
@@ -303,7 +339,8 @@ class QueueCoreTest {
         }
 
         void send(Sync.Step step, int room, List<Settlement> settlements) {
-            Sync sync = new Sync(id, id, ++number, step, listens, false, lastGrant, room, settlements, List.of());
+            Sync sync =
+                    new Sync(id, id, ++number, step, listens, false, priority, lastGrant, room, settlements, List.of());
             core.handle(new KeeperRequest.Consume(sync), this::onReply, now);
             decide();
         }

@@ -25,6 +25,7 @@ final class QueueFacts {
         boolean isAckSent;
         boolean isAckConfirmed;
         boolean isLetter;
+        boolean isOnce;
 
         /** Tells by the time whether the last consumer still holds the message. */
         LongPredicate isHeldAt = now -> false;
@@ -35,7 +36,9 @@ final class QueueFacts {
     }
 
     void published(long offset, MessageTerms terms) {
-        messages.computeIfAbsent(offset, first -> new Message()).notBeforeMillis = terms.dueMillis();
+        Message message = messages.computeIfAbsent(offset, first -> new Message());
+        message.notBeforeMillis = terms.dueMillis();
+        message.isOnce = terms.expiresMillis() == MessageTerms.UNLESS_TAKEN;
     }
 
     void delivered(Offer offer, LongPredicate isHeldAt, long now) {
@@ -44,6 +47,7 @@ final class QueueFacts {
         check(!message.isHeldAt.test(now), "is with two consumers at once", offer.first());
         check(!message.isAckConfirmed, "comes again after its acknowledgement was confirmed", offer.first());
         check(!message.isLetter, "comes after its dead letter", offer.first());
+        check(!message.isOnce || message.deliveries == 0, "has the lifetime 0 and comes again", offer.first());
         check(now >= message.notBeforeMillis, "is early", offer.first());
         check(message.deliveries == 0 || offer.redelivered(), "is not flagged as redelivered", offer.first());
         check(offer.failures() >= message.failures, "has lost count of its failures", offer.first());

@@ -15,6 +15,9 @@ enum QueueFault {
     TAKES_LATE_REPORTS,
     SNAPSHOT_LOSES_DUE_TIMES,
     SNAPSHOT_LOSES_MARKS,
+    SNAPSHOT_LOSES_SIZES,
+    /** A message with the lifetime 0 then survives its return from a consumer. */
+    SNAPSHOT_LOSES_EXPIRED,
     /** The keeper's clock is ahead. */
     FIRES_EARLY
 }

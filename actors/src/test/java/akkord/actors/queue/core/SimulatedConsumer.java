@@ -40,7 +40,7 @@ final class SimulatedConsumer {
         this.random = world.random;
         this.process = "process-of-" + id;
         this.prefetch = prefetch;
-        this.core = new ConsumerCore<>(id, process, prefetch, false, () -> {});
+        this.core = new ConsumerCore<>(id, process, prefetch, false, random.nextInt(4) == 0 ? 1 : 0, () -> {});
     }
 
     boolean isOver() {

@@ -3,6 +3,7 @@ package akkord.actors.queue.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.actors.queue.core.QueueSnapshot.StoredBacklog;
+import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.QueueCounts;
@@ -63,6 +64,7 @@ final class SimulatedQueue {
                 .priorityMax(3 * random.nextInt(2))
                 .deliveryLimit(random.nextBoolean() ? 3 : QueueOptions.NONE)
                 .lengthMax(random.nextInt(4) == 0 ? 20 : QueueOptions.NONE)
+                .bytesMax(random.nextInt(4) == 0 ? 500 : QueueOptions.NONE)
                 .retryMillis(50L * random.nextInt(2))
                 .retryMillisMax(400)
                 .singleActiveConsumer(random.nextInt(5) == 0)
@@ -128,7 +130,7 @@ final class SimulatedQueue {
         MessageTerms terms = new MessageTerms(
                 random.nextInt(options.priorityMax() + 1),
                 random.nextInt(4) == 0 ? now + random.nextInt(3_000) : 0,
-                random.nextInt(6) == 0 ? now + random.nextInt(3_000) : MessageTerms.NEVER);
+                expiry());
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
             facts.published(log.size(), terms);
             log.add(terms);
@@ -136,12 +138,30 @@ final class SimulatedQueue {
         if (random.nextInt(10) == 0) log.add(null);
     }
 
+    private long expiry() {
+        if (random.nextInt(20) == 0) return MessageTerms.UNLESS_TAKEN;
+        return random.nextInt(6) == 0 ? now + random.nextInt(3_000) : MessageTerms.NEVER;
+    }
+
+    private int bodyBytes(long offset) {
+        return options.bytesMax() == QueueOptions.NONE ? 0 : (int) (offset * 37 % 100);
+    }
+
+    /** Adds the sizes up here, so that sizes that the keeper has lost show. */
+    private void checkBytes(QueueSnapshot state) {
+        long[] bytes = {0};
+        for (byte[] lane : state.backlog().ready().values())
+            OffsetSet.fromBytes(lane).forEach(offset -> bytes[0] += bodyBytes(offset));
+        assertThat(bytes[0]).as("the bytes of the ready messages").isLessThanOrEqualTo(Math.max(0, options.bytesMax()));
+    }
+
     private void report() {
         long from = Math.max(0, reported.end());
         long to = Math.min(log.size(), from + 1 + random.nextInt(20));
         List<Arrival> arrivals = new ArrayList<>();
         for (long offset = from; offset < to; offset++)
-            if (log.get((int) offset) != null) Arrival.append(arrivals, offset, log.get((int) offset));
+            if (log.get((int) offset) != null)
+                Arrival.append(arrivals, offset, log.get((int) offset), bodyBytes(offset));
         LogReport report = new LogReport(0, logStart, reported.end(), reported.leaderEpoch(), from, to, arrivals);
         ask(new KeeperRequest.Report(report), reply -> {
             reported = (KeeperReply.Position) reply;
@@ -164,11 +184,17 @@ final class SimulatedQueue {
             if (fault != QueueFault.FORGETS_GRANTS || !(event instanceof QueueEvent.Granted)) journal.add(event);
         if (random.nextInt(40) > 0) return;
         QueueSnapshot live = keeper.snapshot();
+        checkBytes(live);
         if (fault == QueueFault.NONE && random.nextInt(10) == 0)
             assertThat(restored().snapshot())
                     .as("the state that the journal gives")
                     .usingRecursiveComparison()
-                    .ignoringFields("backlog.expiryTimes", "backlog.dueTimes", "backlog.marks", "backlog.priorities")
+                    .ignoringFields(
+                            "backlog.expiryTimes",
+                            "backlog.dueTimes",
+                            "backlog.marks",
+                            "backlog.priorities",
+                            "backlog.sizes")
                     .isEqualTo(live);
         snapshot = tampered(live);
         journal.clear();
@@ -225,6 +251,7 @@ final class SimulatedQueue {
                     sync.step(),
                     sync.listens(),
                     sync.exclusive(),
+                    sync.priority(),
                     sync.lastGrant(),
                     sync.room(),
                     sync.settlements(),
@@ -245,13 +272,14 @@ final class SimulatedQueue {
                 kept.open(),
                 kept.ready(),
                 kept.delayed(),
-                kept.expired(),
+                fault == QueueFault.SNAPSHOT_LOSES_EXPIRED ? new byte[0] : kept.expired(),
                 kept.letters(),
                 kept.priorities(),
                 fault == QueueFault.SNAPSHOT_LOSES_MARKS ? List.of() : kept.marks(),
                 fault == QueueFault.SNAPSHOT_LOSES_DUE_TIMES ? List.of() : kept.dueTimes(),
                 kept.expiryTimes(),
-                kept.dead());
+                kept.dead(),
+                fault == QueueFault.SNAPSHOT_LOSES_SIZES ? List.of() : kept.sizes());
         return new QueueSnapshot(whole.end(), whole.leaderEpoch(), backlog, whole.consumers(), whole.totals());
     }
 }

@@ -50,6 +50,7 @@ public final class ConsumerCore<C> {
     private final String id;
     private final String process;
     private final boolean exclusive;
+    private final int priority;
     private final Deque<Call<C>> waiting = new ArrayDeque<>();
     private final List<Call<C>> sent = new ArrayList<>();
     private final Deque<Offer> granted = new ArrayDeque<>();
@@ -66,11 +67,12 @@ public final class ConsumerCore<C> {
     private boolean hasEnded;
 
     /** @param joined completes when the keeper has accepted the consumer */
-    public ConsumerCore(String id, String process, int prefetch, boolean exclusive, C joined) {
+    public ConsumerCore(String id, String process, int prefetch, boolean exclusive, int priority, C joined) {
         this.id = id;
         this.process = process;
         this.prefetch = prefetch;
         this.exclusive = exclusive;
+        this.priority = priority;
         enqueue(Kind.JOIN, joined);
     }
 
@@ -136,6 +138,7 @@ public final class ConsumerCore<C> {
                 step,
                 prefetch > 0,
                 exclusive,
+                priority,
                 lastGrant,
                 room,
                 settlements,

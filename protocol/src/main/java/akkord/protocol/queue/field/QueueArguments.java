@@ -9,10 +9,27 @@ import akkord.protocol.queue.QueueOptions.Overflow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a queue's declaration in RabbitMQ's terms into {@link QueueOptions}. Equivalent declarations give equal options. */
 public final class QueueArguments {
+
+    /** The arguments that {@link #options} reads. */
+    public static final Set<String> KNOWN = Set.of(
+            "x-queue-type",
+            "x-dead-letter-strategy",
+            "x-dead-letter-exchange",
+            "x-dead-letter-routing-key",
+            "x-delivery-limit",
+            "x-expires",
+            "x-message-ttl",
+            "x-max-length",
+            "x-max-length-bytes",
+            "x-overflow",
+            "x-max-priority",
+            "x-single-active-consumer",
+            "akkord-retry-ms");
 
     /** In {@link QueueOptions#arguments}: the declaration said "durable", but the queue is exclusive or auto-delete. */
     private static final String DECLARED_DURABLE = "durable";

@@ -25,7 +25,8 @@ public sealed interface KeeperReply extends KeeperMessage {
      */
     record Position(long start, long end, int leaderEpoch, boolean isFull) implements KeeperReply {}
 
-    record Counted(QueueCounts counts) implements KeeperReply {}
+    /** @param readyBytes in the bodies of the ready messages; 0 unless the queue limits them */
+    record Counted(QueueCounts counts, long readyBytes) implements KeeperReply {}
 
     record Purged(long count) implements KeeperReply {}
 

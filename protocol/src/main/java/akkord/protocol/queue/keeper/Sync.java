@@ -11,6 +11,7 @@ import java.util.List;
  * @param process the incarnation of the consumer's node
  * @param number grows with each request, so that the keeper recognizes repeated and late ones
  * @param listens false for a consumer that only pulls, or has been stopped; it does not count as a consumer of the queue
+ * @param priority the consumer gets messages only while those of a higher priority have no room
  * @param lastGrant the number of the last grant that the consumer has received; 0 at first
  * @param room how many more messages it wants
  * @param unused granted messages that the client has not seen, which return without a trace
@@ -22,6 +23,7 @@ public record Sync(
         Step step,
         boolean listens,
         boolean exclusive,
+        int priority,
         long lastGrant,
         int room,
         List<Settlement> settlements,

@@ -7,6 +7,7 @@ import { Empty, Icon, Problem } from '../parts/basics.js';
 import { open, Overlays } from '../parts/dialog.js';
 import { Balance } from './balance.js';
 import { Cluster } from './cluster.js';
+import { Exchanges } from './exchanges.js';
 import { Group } from './group.js';
 import { Groups } from './groups.js';
 import { Jump } from './jump.js';
@@ -30,6 +31,7 @@ const SECTIONS = [
   { id: 'topics', title: 'Topics', All: Topics, One: Topic },
   { id: 'groups', title: 'Groups', All: Groups, One: Group },
   { id: 'queues', title: 'Queues', All: Queues, One: Queue },
+  { id: 'exchanges', title: 'Exchanges', All: Exchanges },
   { id: 'schemas', title: 'Schemas', All: Subjects, One: Subject },
   { id: 'story', title: 'Story', All: Story },
   { id: 'sql', title: 'SQL', All: Sql },

@@ -9,14 +9,15 @@ import picocli.CommandLine.Spec;
 /** {@code akkord queue}: names its subcommands. */
 @Command(
         name = "queue",
-        description = "Create, list, describe, purge and delete work queues.",
+        description = "Create, list, describe, purge, delete and import work queues.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             QueueCreateCommand.class,
             QueueListCommand.class,
             QueueDescribeCommand.class,
             QueuePurgeCommand.class,
-            QueueDeleteCommand.class
+            QueueDeleteCommand.class,
+            QueueImportCommand.class
         })
 public final class QueueCommand implements Runnable {
 
@@ -25,6 +26,6 @@ public final class QueueCommand implements Runnable {
 
     @Override
     public void run() {
-        throw Invocation.misuse(spec, "Say what to do with queues: create, list, describe, purge or delete.");
+        throw Invocation.misuse(spec, "Say what to do with queues: create, list, describe, purge, delete or import.");
     }
 }

@@ -93,6 +93,8 @@ final class QueueDescribeCommand implements Callable<Integer> {
         if (settings.getAutoDelete()) shown.put("auto-delete", true);
         if (settings.hasUnusedMs()) shown.put("delete-unused-after", Millis.text(settings.getUnusedMs()));
         if (settings.hasMaxLength()) shown.put("max-length", settings.getMaxLength());
+        if (settings.hasMaxBytes()) shown.put("max-bytes", settings.getMaxBytes());
+        if (settings.getDeadLetterWhenFull()) shown.put("dead-letter-when-full", true);
         if (settings.getRejectWhenFull()) shown.put("reject-when-full", true);
         if (settings.hasTtlMs()) shown.put("ttl", Millis.text(settings.getTtlMs()));
         if (settings.getMaxPriority() > 0) shown.put("max-priority", settings.getMaxPriority());
@@ -101,6 +103,11 @@ final class QueueDescribeCommand implements Callable<Integer> {
         if (settings.hasMaxRetryMs()) shown.put("max-retry", Millis.text(settings.getMaxRetryMs()));
         if (settings.getSingleActiveConsumer()) shown.put("single-active-consumer", true);
         if (!settings.getDeadLetterQueue().isEmpty()) shown.put("dead-letter-queue", settings.getDeadLetterQueue());
+        if (settings.hasDeadLetterExchange())
+            shown.put(
+                    "dead-letter-exchange",
+                    settings.getDeadLetterExchange().isEmpty() ? "(default)" : settings.getDeadLetterExchange());
+        if (settings.hasDeadLetterKey()) shown.put("dead-letter-key", settings.getDeadLetterKey());
         settings.getArgumentsMap().forEach((argument, value) -> shown.put("argument " + argument, value));
         return shown;
     }

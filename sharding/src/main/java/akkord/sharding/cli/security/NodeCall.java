@@ -35,6 +35,15 @@ public final class NodeCall {
         }
     }
 
+    /** For a command that makes several calls. */
+    public AkkordClient open() throws InterruptedException {
+        return connection.open();
+    }
+
+    public void warn(String sentence) {
+        Invocation.err(spec).println(sentence);
+    }
+
     public void say(Message answer, String sentence) {
         Invocation.out(spec).println(output == OutputFormat.JSON ? MessageJson.of(answer) : sentence);
     }

@@ -152,7 +152,13 @@ final class TopologyCopy {
 
     private TopologyRequest nextRequest() {
         return new TopologyRequest.Follow(
-                context.nodeId(), process(), context.metadata().image().version(), log, position, hasLease());
+                context.nodeId(),
+                process(),
+                context.metadata().image().version(),
+                log,
+                position,
+                loading != null,
+                hasLease());
     }
 
     /** The next request acknowledges the changes, so it waits until this node's image has the queues that they name. */

@@ -21,6 +21,10 @@ public record QueueMessage(@Nullable ByteString key, ByteString body, List<Recor
         return new QueueMessage(null, body, List.of(headers));
     }
 
+    public static long bodyBytes(List<QueueMessage> messages) {
+        return messages.stream().mapToLong(message -> message.body().size()).sum();
+    }
+
     /** The bytes of key, body and headers. */
     public long sizeInBytes() {
         long bytes = body.size() + (key == null ? 0L : key.size());

@@ -28,6 +28,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.event.ClusterEvent;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.exchange.TopologyAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -114,6 +115,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                 groups,
                 new NoShares(),
                 KeeperAccess.NONE,
+                TopologyAccess.NONE,
                 transactions,
                 this,
                 settings,

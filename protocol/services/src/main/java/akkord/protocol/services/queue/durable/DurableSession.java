@@ -2,12 +2,14 @@ package akkord.protocol.services.queue.durable;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.queue.DeathReason;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryListener;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -85,7 +87,12 @@ final class DurableSession implements Queues {
     public CompletionStage<Void> publish(String name, List<QueueMessage> messages) {
         return with(name, queue -> {
             messages.forEach(this::check);
-            return node.writer.append(queue, messages);
+            CompletionStage<Void> written = node.writer.append(queue, messages);
+            if (queue.options().overflow() != QueueOptions.Overflow.REJECT_PUBLISH_DLX) return written;
+            return written.whenComplete((done, failure) -> {
+                if (failure != null && GrpcStatuses.refusal(failure).code() == ErrorCode.POLICY_VIOLATION)
+                    messages.forEach(refused -> node.letters.write(queue, refused, DeathReason.MAXLEN));
+            });
         });
     }
 

@@ -68,6 +68,7 @@ final class DurableSubscription implements Subscription {
                 node == null ? "" : node.incarnation(),
                 Math.max(0, options.prefetch()),
                 options.exclusive(),
+                options.priority(),
                 joined);
     }
 

@@ -41,9 +41,11 @@ final class KeeperCalls {
     }
 
     CompletionStage<QueueCounts> count(StoredQueue queue) {
-        return catchUp(queue)
-                .thenCompose(end -> ask(queue, new KeeperRequest.Count(), KeeperReply.Counted.class))
-                .thenApply(KeeperReply.Counted::counts);
+        return measure(queue).thenApply(KeeperReply.Counted::counts);
+    }
+
+    CompletionStage<KeeperReply.Counted> measure(StoredQueue queue) {
+        return catchUp(queue).thenCompose(end -> ask(queue, new KeeperRequest.Count(), KeeperReply.Counted.class));
     }
 
     <T> CompletionStage<T> retrying(StoredQueue queue, Supplier<CompletionStage<T>> attempt) {

@@ -12,9 +12,11 @@ import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.queue.MessageTerms;
+import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.Arrival;
 import akkord.protocol.queue.keeper.KeeperReply.Position;
 import akkord.protocol.queue.keeper.LogReport;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -81,7 +83,7 @@ final class LogScan {
                     // records from before the topic became a queue were not checked, and may have wrong offsets
                     if (records.offset() < next || records.offset() >= Math.min(below, records.nextOffset())) continue;
                     if (arrivals.size() >= LogReport.ARRIVALS_MAX) return records.offset();
-                    Arrival.append(arrivals, records.offset(), terms(records));
+                    append(records);
                     next = records.offset() + 1;
                 }
             } catch (BatchTooLargeException tooLarge) {
@@ -105,9 +107,14 @@ final class LogScan {
         }
     }
 
-    private MessageTerms terms(BatchReader record) throws IOException {
+    private void append(BatchReader record) throws IOException {
         record.key();
-        record.value();
+        ByteString body = record.value();
+        boolean needsSize = queue.options().bytesMax() != QueueOptions.NONE;
+        Arrival.append(arrivals, record.offset(), terms(record), body != null && needsSize ? body.size() : 0);
+    }
+
+    private MessageTerms terms(BatchReader record) throws IOException {
         MessageTerms terms = MessageTerms.of(record.headers(), record.timestampMillis(), queue.options());
         long expires = terms.expiresMillis();
         if (expires == MessageTerms.NEVER || expires - record.timestampMillis() < COARSE_FROM_MILLIS) return terms;

@@ -53,6 +53,10 @@ final class QueueWriter {
         }
     }
 
+    private record Room(long messages, long bodyBytes) {
+        static final Room UNLIMITED = new Room(Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
     QueueWriter(DurableContext context, KeeperCalls keepers) {
         this.context = context;
         this.keepers = keepers;
@@ -132,27 +136,36 @@ final class QueueWriter {
         for (Call call : calls) call.complete(why == null ? null : GrpcStatuses.cause(why));
     }
 
-    /** How many more messages the queue accepts. Other nodes may use the same room at the same time. */
-    private CompletionStage<Long> room(StoredQueue queue) {
+    /** How much more the queue accepts. Other nodes may use the same room at the same time. */
+    private CompletionStage<Room> room(StoredQueue queue) {
         QueueOptions options = queue.options();
-        if (options.lengthMax() == QueueOptions.NONE || options.overflow() != QueueOptions.Overflow.REJECT_PUBLISH)
-            return CompletableFuture.completedFuture(Long.MAX_VALUE);
-        return keepers.count(queue).thenApply(counts -> options.lengthMax() - counts.ready());
+        if (!options.rejectsWhenFull()) return CompletableFuture.completedFuture(Room.UNLIMITED);
+        return keepers.measure(queue)
+                .thenApply(now -> new Room(
+                        options.lengthMax() == QueueOptions.NONE
+                                ? Long.MAX_VALUE
+                                : options.lengthMax() - now.counts().ready(),
+                        options.bytesMax() == QueueOptions.NONE
+                                ? Long.MAX_VALUE
+                                : options.bytesMax() - now.readyBytes()));
     }
 
     /** Refuses the calls that do not fit, and returns the others. */
-    private static List<Call> admit(StoredQueue queue, List<Call> batch, long room) {
+    private static List<Call> admit(StoredQueue queue, List<Call> batch, Room room) {
+        if (room.equals(Room.UNLIMITED)) return batch;
         List<Call> admitted = new ArrayList<>(batch.size());
-        long left = room;
+        Room left = room;
         for (Call call : batch) {
-            if (call.messages.size() <= left) {
-                left -= call.messages.size();
+            Room after = new Room(
+                    left.messages - call.messages.size(), left.bodyBytes - QueueMessage.bodyBytes(call.messages));
+            if (after.messages >= 0 && after.bodyBytes >= 0) {
+                left = after;
                 admitted.add(call);
             } else
                 call.complete(new RefusedException(
                         ErrorCode.POLICY_VIOLATION,
                         "the queue \"" + queue.name() + "\" is full: it takes "
-                                + queue.options().lengthMax() + " ready messages"));
+                                + queue.options().capacityText()));
         }
         return admitted;
     }

@@ -167,7 +167,8 @@ final class ConnectionAccess implements Queues {
             QueueFrame.Builder request = request(Kind.KIND_SUBSCRIBE, name)
                     .setConsumer(consumer.number())
                     .setCount(options.prefetch())
-                    .setExclusiveConsumer(options.exclusive());
+                    .setExclusiveConsumer(options.exclusive())
+                    .setConsumerPriority(options.priority());
             return call(target, request)
                     .whenComplete((response, failure) -> {
                         if (failure != null) consumer.end(new RefusedException(QueueHost.unknown(name)));

@@ -245,7 +245,10 @@ final class QueueHost {
         if (key.session.queueByConsumer.containsKey(key.number)) throw malformed(request);
         memory.check(0, CONSUMER_BYTES);
         hosted.queue.subscribe(
-                key, new ConsumeOptions((int) request.getCount(), request.getExclusiveConsumer()), clock.getAsLong());
+                key,
+                new ConsumeOptions(
+                        (int) request.getCount(), request.getExclusiveConsumer(), request.getConsumerPriority()),
+                clock.getAsLong());
         key.session.queueByConsumer.put(key.number, hosted);
     }
 

@@ -59,7 +59,7 @@ class TemporaryNamesTest extends QueueCalls {
                     other.consume("q", ConsumeOptions.prefetch(1), new Inbox()),
                     other.browse("q", 0, 1),
                     other.purge("q"),
-                    other.delete("q"))) assertRefused(call, ErrorCode.GROUP_MAX_SIZE_REACHED, "exclusive");
+                    other.delete("q"))) assertRefused(call, ErrorCode.UNRELEASED_INSTANCE_ID, "exclusive");
         }
     }
 

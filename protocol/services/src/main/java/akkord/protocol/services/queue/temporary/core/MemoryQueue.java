@@ -38,6 +38,9 @@ public final class MemoryQueue<C> {
 
     private static final long HEADER_BYTES = 144;
 
+    /** A consumer whose socket takes longer for a delivery no longer holds back those of a lower priority. */
+    private static final long WRITE_AWAITED_MILLIS = 1_000;
+
     /** What a queue asks its owner to do. */
     public interface Effects<C> {
         /** The consumer gets no more until {@link MemoryQueue#written}. */
@@ -48,7 +51,7 @@ public final class MemoryQueue<C> {
     }
 
     private static final class Consumer {
-        final boolean isExclusive;
+        final int priority;
         final Map<Long, StoredMessage> held = new HashMap<>();
         /** The ids that the consumer has settled with {@link Outcome#SKIP}. */
         OffsetSet skipped = new OffsetSet();
@@ -58,9 +61,10 @@ public final class MemoryQueue<C> {
         boolean hasListened;
 
         boolean isWriting;
+        long writingSinceMillis;
 
-        Consumer(boolean isExclusive) {
-            this.isExclusive = isExclusive;
+        Consumer(int priority) {
+            this.priority = priority;
         }
     }
 
@@ -73,6 +77,12 @@ public final class MemoryQueue<C> {
     private final Map<C, Consumer> consumers = new LinkedHashMap<>();
     /** The consumers that can take a message now, the one whose turn it is first. */
     private final Set<C> available = new LinkedHashSet<>();
+
+    private @Nullable Consumer exclusive;
+    private boolean hasPriorities;
+
+    /** Until when ready messages wait for a consumer of a higher priority that is still writing. */
+    private long awaitedUntilMillis = MessageTerms.NEVER;
 
     private int listening;
     private boolean isLeftByConsumers;
@@ -106,27 +116,37 @@ public final class MemoryQueue<C> {
             MessageHeaders.problem(message.headers()).ifPresent(problem -> {
                 throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
             });
-        if (options.overflow() == QueueOptions.Overflow.REJECT_PUBLISH && exceedsLength(messages.size()))
+        if (options.rejectsWhenFull() && exceedsLimits(messages.size(), QueueMessage.bodyBytes(messages))) {
+            if (options.overflow() == QueueOptions.Overflow.REJECT_PUBLISH_DLX)
+                messages.forEach(refused -> effects.deadLetter(refused, DeathReason.MAXLEN));
             throw new RefusedException(
                     ErrorCode.POLICY_VIOLATION,
-                    "queue \"" + name + "\" is full: it takes at most " + options.lengthMax() + " ready messages");
+                    "queue \"" + name + "\" is full: it takes at most " + options.capacityText());
+        }
         for (QueueMessage message : messages) {
             StoredMessage stored = new StoredMessage(
-                    published++, nowMillis, message, MessageTerms.of(message.headers(), nowMillis, options));
+                    published++,
+                    nowMillis,
+                    message,
+                    MessageTerms.of(message.headers(), nowMillis, options),
+                    listening > 0);
             bytes += stored.bytes;
             waiting.add(stored, nowMillis);
         }
     }
 
+    /** Consumers that only pull or have been stopped do not hinder an exclusive one. */
     public void subscribe(C key, ConsumeOptions wanted, long nowMillis) {
-        boolean hasExclusive =
-                consumers.size() == 1 && consumers.values().iterator().next().isExclusive;
-        if (hasExclusive || (wanted.exclusive() && !consumers.isEmpty()))
+        boolean hasExclusive = exclusive != null && (exclusive.prefetch > 0 || !exclusive.hasListened);
+        if (hasExclusive || (wanted.exclusive() && listening > 0))
             throw new RefusedException(
                     ErrorCode.GROUP_MAX_SIZE_REACHED,
                     "queue \"" + name + "\" has "
                             + (hasExclusive ? "an exclusive consumer" : "consumers, so it takes no exclusive one"));
-        consumers.put(key, new Consumer(wanted.exclusive()));
+        Consumer consumer = new Consumer(wanted.priority());
+        consumers.put(key, consumer);
+        if (wanted.exclusive()) exclusive = consumer;
+        hasPriorities |= wanted.priority() != 0;
         prefetch(key, wanted.prefetch(), nowMillis);
     }
 
@@ -173,6 +193,7 @@ public final class MemoryQueue<C> {
         Consumer consumer = consumer(key);
         prefetch(key, 0, nowMillis);
         consumers.remove(key);
+        if (consumer.equals(exclusive)) exclusive = null;
         consumer.held.values().forEach(message -> settle(message, Outcome.REQUEUE, nowMillis));
         if (consumer.hasListened && options.autoDelete())
             isLeftByConsumers = consumers.values().stream().noneMatch(other -> other.hasListened);
@@ -206,9 +227,10 @@ public final class MemoryQueue<C> {
         for (StoredMessage next = waiting.takeExpired(nowMillis); next != null; next = waiting.takeExpired(nowMillis))
             deadLetter(next, DeathReason.EXPIRED);
         waiting.promoteDue(nowMillis);
-        if (waiting.readyCount() > 0 && !available.isEmpty()) dispatch();
+        awaitedUntilMillis = MessageTerms.NEVER;
+        if (waiting.readyCount() > 0 && !available.isEmpty()) dispatch(nowMillis);
         if (options.overflow() == QueueOptions.Overflow.DROP_HEAD)
-            while (exceedsLength(0)) deadLetter(waiting.takeOldest(), DeathReason.MAXLEN);
+            while (exceedsLimits(0, 0)) deadLetter(waiting.takeOldest(), DeathReason.MAXLEN);
     }
 
     /** Whether the queue is to be deleted, because its last consumer has gone or it was unused for too long. */
@@ -218,7 +240,7 @@ public final class MemoryQueue<C> {
 
     /** When time alone changes the queue next; {@link MessageTerms#NEVER} if it will not. */
     public long wakeMillis() {
-        return Math.min(waiting.nextChangeMillis(), unusedUntilMillis());
+        return Math.min(Math.min(waiting.nextChangeMillis(), awaitedUntilMillis), unusedUntilMillis());
     }
 
     /** The heap of all messages, including the held ones. */
@@ -249,18 +271,19 @@ public final class MemoryQueue<C> {
         return usedMillis + Math.min(options.unusedMillis(), MessageHeaders.NUMBER_MAX);
     }
 
-    private boolean exceedsLength(int more) {
-        return options.lengthMax() != NONE && (long) waiting.readyCount() + more > options.lengthMax();
+    private boolean exceedsLimits(int more, long moreBytes) {
+        return (options.lengthMax() != NONE && (long) waiting.readyCount() + more > options.lengthMax())
+                || (options.bytesMax() != NONE && waiting.readyBodyBytes() + moreBytes > options.bytesMax());
     }
 
     /** Hands out one message at a time, round robin, and sends each consumer its share as one delivery. */
-    private void dispatch() {
+    private void dispatch(long nowMillis) {
         Optional<C> single = options.singleActiveConsumer() ? activeConsumer() : Optional.empty();
         Map<C, Share> shares = new LinkedHashMap<>();
         List<C> unserved = new ArrayList<>(0);
         while (waiting.readyCount() > 0 && !available.isEmpty()) {
-            C key = single.orElseGet(() -> available.iterator().next());
-            if (!available.remove(key)) break;
+            C key = single.isPresent() ? single.get() : nextInTurn(unserved, nowMillis);
+            if (key == null || !available.remove(key)) break;
             Consumer consumer = consumer(key);
             QueueDelivery next = handNext(key, consumer);
             if (next == null) {
@@ -270,6 +293,7 @@ public final class MemoryQueue<C> {
             Share share = shares.computeIfAbsent(key, first -> new Share());
             share.deliveries.add(next);
             share.bytes += heapBytes(next.message());
+            consumer.writingSinceMillis = nowMillis;
             if (share.bytes >= deliveryBytesMax) available.remove(key);
         }
         available.addAll(unserved);
@@ -278,6 +302,25 @@ public final class MemoryQueue<C> {
             available.remove(key);
             effects.deliver(key, share.deliveries);
         });
+    }
+
+    /** The first available consumer of the highest priority that has room. Null while all of those are writing. */
+    private @Nullable C nextInTurn(List<C> unserved, long nowMillis) {
+        C next = available.iterator().next();
+        if (!hasPriorities) return next;
+        for (C key : available) if (consumer(key).priority > consumer(next).priority) next = key;
+        for (Map.Entry<C, Consumer> each : consumers.entrySet()) {
+            Consumer other = each.getValue();
+            long untilMillis = other.writingSinceMillis + WRITE_AWAITED_MILLIS;
+            if (other.priority > consumer(next).priority
+                    && other.held.size() < other.prefetch
+                    && untilMillis > nowMillis
+                    && !unserved.contains(each.getKey())) {
+                awaitedUntilMillis = untilMillis;
+                return null;
+            }
+        }
+        return next;
     }
 
     private static final class Share {
@@ -327,6 +370,10 @@ public final class MemoryQueue<C> {
     }
 
     private void requeue(StoredMessage message, long pauseMillis, long nowMillis) {
+        if (message.isOnce) {
+            deadLetter(message, DeathReason.EXPIRED);
+            return;
+        }
         message.dueMillis = nowMillis + Math.min(pauseMillis, MessageHeaders.NUMBER_MAX);
         waiting.add(message, nowMillis);
     }

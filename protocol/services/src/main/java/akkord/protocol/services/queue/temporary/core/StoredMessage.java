@@ -14,16 +14,22 @@ final class StoredMessage {
     final long expiresMillis;
     final long bytes;
 
+    /** Has the lifetime 0, and so expires when it returns from a consumer. */
+    final boolean isOnce;
+
     long dueMillis;
     boolean wasDelivered;
     int failures;
 
-    StoredMessage(long id, long timestampMillis, QueueMessage message, MessageTerms terms) {
+    StoredMessage(long id, long timestampMillis, QueueMessage message, MessageTerms terms, boolean hasConsumer) {
         this.id = id;
         this.timestampMillis = timestampMillis;
         this.message = message;
         this.priority = terms.priority();
-        this.expiresMillis = terms.expiresMillis();
+        this.isOnce = terms.expiresMillis() == MessageTerms.UNLESS_TAKEN;
+        this.expiresMillis = isOnce
+                ? MessageTerms.takenByMillis(terms.dueMillis(), hasConsumer, timestampMillis)
+                : terms.expiresMillis();
         this.dueMillis = terms.dueMillis();
         this.bytes = MemoryQueue.heapBytes(message);
     }

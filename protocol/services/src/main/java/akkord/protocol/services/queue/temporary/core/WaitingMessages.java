@@ -34,6 +34,8 @@ final class WaitingMessages {
     /** The keys of {@link #ready}, for subtracting skipped messages quickly. Null until a consumer has skipped one. */
     private @Nullable OffsetSet readyIds;
 
+    private long readyBodyBytes;
+
     void add(StoredMessage message, long nowMillis) {
         if (message.expiresMillis != MessageTerms.NEVER) expiring.add(message);
         if (message.dueMillis > nowMillis) delayed.add(message);
@@ -95,6 +97,10 @@ final class WaitingMessages {
         return ready.size();
     }
 
+    long readyBodyBytes() {
+        return readyBodyBytes;
+    }
+
     int delayedCount() {
         return delayed.size();
     }
@@ -108,6 +114,7 @@ final class WaitingMessages {
 
     private void addReady(StoredMessage message) {
         ready.put(message.id, message);
+        readyBodyBytes += message.message.body().size();
         if (readyIds != null) readyIds.add(message.id);
         if (message.priority > 0) urgent.add(message);
     }
@@ -115,7 +122,10 @@ final class WaitingMessages {
     private StoredMessage remove(StoredMessage message) {
         if (readyIds != null) readyIds.remove(message.id);
         if (ready.remove(message.id) == null) delayed.remove(message);
-        else if (message.priority > 0) urgent.remove(message);
+        else {
+            readyBodyBytes -= message.message.body().size();
+            if (message.priority > 0) urgent.remove(message);
+        }
         if (message.expiresMillis != MessageTerms.NEVER) expiring.remove(message);
         return message;
     }

@@ -1,0 +1,122 @@
+package akkord.protocol.services.broker.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.exchange.Binding;
+import akkord.protocol.exchange.Endpoint;
+import akkord.protocol.exchange.Exchange;
+import akkord.protocol.exchange.ExchangeType;
+import akkord.protocol.exchange.Instance;
+import akkord.protocol.exchange.Link;
+import akkord.protocol.exchange.TopologyChange;
+import akkord.protocol.exchange.TopologyRules;
+import akkord.protocol.queue.field.FieldTable;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RouterTest {
+
+    private final Router router = new Router();
+    private final Set<Instance> deleted = new HashSet<>();
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.*, a.b, true",
+        "a.*, a, false",
+        "a.#, a, true",
+        "#.c, a.b.c, true",
+        "*.*, a.b.c, false",
+        "a.*.c, a..c, true",
+        "*, '', false",
+        "#, '', true",
+        "'', '', true",
+        "#.*, '', false",
+        "a*, ab, false"
+    })
+    void aTopicExchangeMatchesWords(String pattern, String key, boolean matches) {
+        bind("amq.topic", "q", pattern, Map.of());
+        assertThat(route("amq.topic", key, Map.of())).hasSize(matches ? 1 : 0);
+    }
+
+    @Test
+    void aHeadersExchangeComparesValuesAndIgnoresItsOwnArguments() {
+        bind("amq.headers", "all", "", Map.of("size", 5L, "kind", "a", "x-note", 1));
+        bind("amq.headers", "any", "", Map.of("size", 5L, "kind", "a", "x-match", "any"));
+        bind("amq.headers", "with-x", "", Map.of("x-note", 1, "x-match", "all-with-x"));
+        bind("amq.headers", "present", "", Collections.singletonMap("kind", null));
+
+        assertThat(route("amq.headers", "", Map.of("size", 5, "kind", "a"))).containsExactly("all", "any", "present");
+        assertThat(route("amq.headers", "", Map.of("size", (byte) 5, "x-note", 1)))
+                .containsExactly("any", "with-x");
+        assertThat(route("amq.headers", "", Map.of("size", "5"))).isEmpty();
+    }
+
+    @Test
+    void aMessageWithoutALivingBindingGoesAlongTheAlternateExchanges() {
+        declare("first", false, Map.of(Exchange.ALTERNATE, "second"));
+        declare("second", false, Map.of(Exchange.ALTERNATE, "first"));
+        Instance direct = bind("first", "direct", "known", Map.of());
+        bind("second", "fallback", "known", Map.of());
+
+        assertThat(route("first", "known", Map.of())).containsExactly("direct");
+        assertThat(route("first", "unknown", Map.of())).isEmpty();
+        deleted.add(direct);
+        assertThat(route("first", "known", Map.of())).containsExactly("fallback");
+    }
+
+    @Test
+    void autoDeleteExchangesGoOneAfterAnotherWithTheLastQueue() {
+        declare("outer", true, Map.of());
+        declare("inner", true, Map.of());
+        apply(new TopologyChange.Bind(
+                new Link(
+                        "/",
+                        new Binding(Endpoint.exchange("outer"), Endpoint.exchange("inner"), "k", FieldTable.EMPTY),
+                        null),
+                0));
+        Instance queue = bind("inner", "q", "k", Map.of());
+        assertThat(route("outer", "k", Map.of())).containsExactly("q");
+
+        apply(new TopologyChange.RemoveInstance(queue));
+
+        assertThat(router.topology().asChanges()).isEmpty();
+        assertThat(router.topology().heapBytes()).isZero();
+        declare("inner", false, Map.of());
+        assertThat(route("inner", "k", Map.of())).isEmpty();
+    }
+
+    private void declare(String name, boolean autoDelete, Map<String, Object> arguments) {
+        apply(new TopologyChange.AddExchange(
+                "/", new Exchange(name, ExchangeType.DIRECT, true, autoDelete, false, FieldTable.of(arguments))));
+    }
+
+    private Instance bind(String exchange, String queue, String key, Map<String, Object> arguments) {
+        Instance instance = new Instance(queue, 1, 1);
+        apply(new TopologyChange.Bind(
+                new Link(
+                        "/",
+                        new Binding(Endpoint.exchange(exchange), Endpoint.queue(queue), key, FieldTable.of(arguments)),
+                        instance),
+                0));
+        return instance;
+    }
+
+    private void apply(TopologyChange change) {
+        assertThat(TopologyRules.changes(router.topology(), change)).isTrue();
+        router.topology().apply(change);
+    }
+
+    private List<String> route(String exchange, String key, Map<String, Object> headers) {
+        return router
+                .route("/", exchange, List.of(key), () -> headers, instance -> !deleted.contains(instance))
+                .stream()
+                .map(to -> to.endpoint().name())
+                .toList();
+    }
+}

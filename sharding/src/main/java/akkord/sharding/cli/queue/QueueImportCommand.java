@@ -1,0 +1,169 @@
+package akkord.sharding.cli.queue;
+
+import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
+import akkord.sharding.cli.CommandFailedException;
+import akkord.sharding.cli.Connection;
+import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.output.Quantities;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.ExchangeMethods;
+import akkord.sharding.client.QueueMethods;
+import akkord.sharding.client.ServerRefusedException;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code akkord queue import}. */
+@Command(
+        name = "import",
+        description =
+                "Create the virtual hosts, exchanges, durable queues and bindings of a RabbitMQ definitions file, and name what is left out. It may be repeated.",
+        footer = {
+            "",
+            "Example:",
+            "  rabbitmqctl export_definitions definitions.json",
+            "  akkord queue import definitions.json"
+        })
+final class QueueImportCommand implements Callable<Integer> {
+
+    /** Concurrent changes share a write of the journal. */
+    private static final int REQUESTS_AT_A_TIME = 64;
+
+    /** These concern one entry. Any other refusal ends the import. */
+    private static final Set<Status.Code> OF_ONE_ENTRY = Set.of(
+            Status.Code.ALREADY_EXISTS,
+            Status.Code.INVALID_ARGUMENT,
+            Status.Code.NOT_FOUND,
+            Status.Code.PERMISSION_DENIED);
+
+    @Mixin
+    private final Connection connection = new Connection();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Parameters(paramLabel = "FILE", description = "The definitions, as JSON.")
+    private Path file = Path.of("");
+
+    @Option(
+            names = "--vhost",
+            paramLabel = "NAME",
+            description = "The virtual host of entries that name none (default: /).")
+    private String host = "/";
+
+    @Option(names = "--dry-run", description = "Only read the file. Needs no node.")
+    private boolean isDryRun;
+
+    private int refused;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        RabbitDefinitions wanted = new RabbitDefinitions(read(), host);
+        PrintWriter out = Invocation.out(spec);
+        wanted.leftOut.forEach(part -> out.println(QueueText.printable("Left out: " + part + ".")));
+        if (isDryRun) {
+            out.println("Would import "
+                    + summary(
+                            wanted.hosts.size(),
+                            wanted.exchanges.size(),
+                            wanted.queues.size(),
+                            wanted.bindings.size()));
+            return 0;
+        }
+        List<CreateVirtualHostRequest> hosts = wanted.hosts.stream()
+                .map(name -> CreateVirtualHostRequest.newBuilder().setName(name).build())
+                .toList();
+        try (AkkordClient client = connection.open()) {
+            out.println("Imported "
+                    + summary(
+                            send(client, ExchangeMethods.CREATE_HOST, hosts, each -> "virtual host " + each.getName()),
+                            send(
+                                    client,
+                                    ExchangeMethods.CREATE,
+                                    wanted.exchanges,
+                                    each -> "exchange " + each.getExchange().getName()),
+                            send(client, QueueMethods.CREATE, wanted.queues, each -> "queue " + each.getName()),
+                            send(
+                                    client,
+                                    ExchangeMethods.BIND,
+                                    wanted.bindings,
+                                    each -> "the binding of " + ExchangeCommand.ends(each.getBinding()))));
+        }
+        if (refused > 0)
+            throw new CommandFailedException(
+                    "The cluster has refused " + Quantities.count(refused, "entry", "entries") + ".");
+        return 0;
+    }
+
+    private JsonNode read() {
+        try {
+            JsonNode json = new ObjectMapper().readTree(file.toFile());
+            if (Stream.of("vhosts", "exchanges", "queues", "bindings")
+                    .anyMatch(section -> json.path(section).isArray())) return json;
+            throw new CommandFailedException(
+                    file + " is no definitions file: it lists no vhosts, exchanges, queues or bindings.");
+        } catch (JsonProcessingException malformed) {
+            throw new CommandFailedException(file + " is no valid JSON: " + malformed.getOriginalMessage() + ".");
+        } catch (IOException unreadable) {
+            throw new CommandFailedException("Cannot read " + unreadable.getMessage() + ".");
+        }
+    }
+
+    /** Returns how many requests have succeeded. */
+    private <Q> int send(
+            AkkordClient client, MethodDescriptor<Q, ?> method, List<Q> requests, Function<Q, String> subject)
+            throws InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(REQUESTS_AT_A_TIME);
+        try {
+            List<Future<Object>> calls = requests.stream()
+                    .map(request -> threads.<Object>submit(() -> client.call(method, request)))
+                    .toList();
+            int succeeded = 0;
+            for (int index = 0; index < calls.size(); index++)
+                if (succeeds(calls.get(index), subject.apply(requests.get(index)))) succeeded++;
+            return succeeded;
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private boolean succeeds(Future<?> call, String subject) throws InterruptedException {
+        try {
+            call.get();
+            return true;
+        } catch (ExecutionException failed) {
+            if (!(failed.getCause() instanceof ServerRefusedException why))
+                throw new IllegalStateException("a call has failed", failed);
+            if (!OF_ONE_ENTRY.contains(why.code())) throw why;
+            refused++;
+            Invocation.err(spec).println(QueueText.printable("Refused " + subject + ": " + why.getMessage()));
+            return false;
+        }
+    }
+
+    private static String summary(int hosts, int exchanges, int queues, int bindings) {
+        return Quantities.count(hosts, "virtual host") + ", " + Quantities.count(exchanges, "exchange") + ", "
+                + Quantities.count(queues, "queue") + " and " + Quantities.count(bindings, "binding") + ".";
+    }
+}

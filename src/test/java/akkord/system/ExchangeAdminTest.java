@@ -1,0 +1,239 @@
+package akkord.system;
+
+import static akkord.protocol.services.client.BrokerFailure.Kind.ACCESS_REFUSED;
+import static akkord.system.queue.TestConnection.assertFails;
+import static akkord.system.queue.TestConnection.message;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.exchange.Binding;
+import akkord.protocol.exchange.Exchange;
+import akkord.protocol.exchange.ExchangeType;
+import akkord.protocol.queue.field.FieldTable;
+import akkord.protocol.queue.field.QueueArguments;
+import akkord.protocol.services.exchange.Routed;
+import akkord.system.queue.TestConnection;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The commands for exchanges, with rights, metrics and backups, on two nodes with ACLs. */
+@Execution(ExecutionMode.SAME_THREAD)
+class ExchangeAdminTest {
+
+    private static final Duration AT_MOST = Duration.ofSeconds(90);
+    private static final String ADMIN = "ANONYMOUS";
+
+    private static final String DEFINITIONS = """
+            {"rabbit_version": "4.2.5", "users": [{"name": "guest"}], "policies": [{"vhost": "shop", "name": "ttl"}],
+             "vhosts": [{"name": "/"}, {"name": "shop"}],
+             "exchanges": [
+               {"name": "orders", "vhost": "shop", "type": "headers", "durable": true, "arguments": {}},
+               {"name": "later", "vhost": "shop", "type": "x-delayed-message", "durable": true}],
+             "queues": [
+               {"name": "Orders:Large", "vhost": "shop", "durable": true, "auto_delete": false,
+                "arguments": {"x-queue-type": "quorum", "x-dead-letter-exchange": "amq.fanout", "x-queue-mode": "lazy"}},
+               {"name": "events", "vhost": "shop", "durable": true, "arguments": {"x-queue-type": "stream"}}],
+             "bindings": [
+               {"source": "orders", "vhost": "shop", "destination": "Orders:Large", "destination_type": "queue", "routing_key": "",
+                "arguments": {"size": 3}},
+               {"source": "later", "vhost": "shop", "destination": "Orders:Large", "destination_type": "queue", "routing_key": ""}]}
+            """;
+
+    private static EmbeddedNode first;
+    private static EmbeddedNode second;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "akkord.cluster.secret", "a-secret-of-at-least-32-characters",
+                "broker.authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "broker.super.users", "User:" + ADMIN));
+        first = new EmbeddedNode(1, folder, settings);
+        settings.put("akkord.cluster.join", first.clusterAddress());
+        // Every disk is too full for this node's alarm.
+        settings.put("akkord.exchanges.disk-free-min", "1000000 GiB");
+        second = new EmbeddedNode(2, folder, settings);
+        Eventually.holds("node 1 knows node 2", AT_MOST, () -> first.run("cluster", "describe")
+                .out()
+                .contains(second.server().split(":")[1]));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (second != null) second.stop();
+        if (first != null) first.stop();
+    }
+
+    @Test
+    void aChangeCountsAtTheOtherNodeWhenItIsConfirmed() {
+        try (TestConnection binder = connect(first, ADMIN, "/");
+                TestConnection publisher = connect(second, ADMIN, "/")) {
+            String queue = binder.queue("", false, Map.of());
+            for (int round = 0; round < 30; round++) {
+                binder.bind("amq.direct", queue, "key-" + round);
+                assertThat(publisher.publish("amq.direct", "key-" + round, "")).isEqualTo(Routed.STORED);
+            }
+            assertThat(binder.ready(queue)).hasSize(30);
+        }
+    }
+
+    @Test
+    void importedDefinitionsRouteAndSurviveABackup(@TempDir Path folder) throws Exception {
+        String file = Files.writeString(folder.resolve("definitions.json"), DEFINITIONS)
+                .toString();
+        assertThat(first.run("queue", "import", file).succeeded().out())
+                .contains("Imported 1 virtual host, 1 exchange, 1 queue and 1 binding.")
+                .contains(
+                        "x-delayed-message",
+                        "queue events in shop",
+                        "x-queue-mode",
+                        "users (guest)",
+                        "policies (ttl)",
+                        "binding of exchange later");
+        second.run("queue", "import", file).succeeded();
+        assertThat(second.run("exchange", "list", "--vhost=shop").succeeded().out())
+                .containsPattern("orders +headers +durable");
+        assertThat(second.run("exchange", "list").succeeded().out()).doesNotContain("orders");
+        TestConnection shop = connect(second, ADMIN, "shop");
+        await(shop.host.publish("orders", message("", "before", Map.of("size", 3))));
+        await(shop.host.publish("orders", message("", "small", Map.of("size", 1))));
+        try (TestConnection other = connect(second, ADMIN, "/")) {
+            assertThat(other.publish("", "Orders:Large", "")).isEqualTo(Routed.UNROUTABLE);
+            assertThat(other.publish("", "vhost:shop:Orders:Large", "")).isEqualTo(Routed.UNROUTABLE);
+            assertFails(other.queues.purge("vhost:shop:Orders:Large"), ACCESS_REFUSED, "another virtual host");
+        }
+        String backup = folder.resolve("backup").toString();
+        second.run("backup", backup).succeeded();
+
+        assertThat(first.run("exchange", "vhost", "delete", "shop").succeeded().out())
+                .contains("1 queue");
+        assertThat(await(shop.closed)).contains("was deleted");
+        shop.close();
+        first.run("exchange", "list", "--vhost=shop").refused("no virtual host");
+        first.run("restore", backup).succeeded();
+
+        try (TestConnection restored = connect(second, ADMIN, "shop")) {
+            await(restored.host.publish("orders", message("", "after", Map.of("size", 3))));
+            assertThat(restored.ready("Orders:Large")).containsExactly("before", "after");
+        }
+    }
+
+    @Test
+    void anExchangeAndATopicAreBoundInBothDirectionsWithoutAnEcho() {
+        first.run("topic", "create", "clicks").succeeded();
+        first.runWith("too early\n", "produce", "clicks").succeeded();
+        first.run("exchange", "create", "web", "--type=topic").succeeded();
+        second.run("exchange", "create", "web").refused("inequivalent arg 'type'");
+        first.run("exchange", "bind", "web", "--to-topic=clicks", "--key=#").succeeded();
+        second.run("exchange", "bind", "web", "--from-topic=clicks", "--key=page.view")
+                .succeeded();
+        first.run("exchange", "bind", "web", "--from-topic=clicks", "--key=page.view")
+                .succeeded();
+        try (TestConnection client = connect(second, ADMIN, "/")) {
+            String queue = client.queue("", false, Map.of());
+            client.bind("web", queue, "page.*");
+
+            client.publish("web", "page.open", "from the exchange");
+            first.runWith("from the topic\n", "produce", "clicks").succeeded();
+
+            Eventually.holds("the record is forwarded", AT_MOST, () -> client.ready(queue)
+                    .contains("from the topic"));
+            assertThat(client.ready(queue)).containsExactly("from the exchange", "from the topic");
+        }
+        assertThat(first.run("consume", "clicks", "--format=%v\\n")
+                        .succeeded()
+                        .out()
+                        .lines())
+                .containsExactly("too early", "from the exchange", "from the topic");
+        assertThat(first.run("exchange", "bindings").succeeded().out())
+                .containsPattern("topic clicks +exchange web +page.view");
+        first.run("exchange", "delete", "web", "--if-unused").refused("has bindings");
+        first.run("exchange", "delete", "web").succeeded();
+        Eventually.holds(
+                "the binding's group is deleted",
+                AT_MOST,
+                () -> !first.run("group", "list").succeeded().out().contains("exchange:"));
+        first.run("topic", "delete", "clicks").succeeded();
+    }
+
+    @Test
+    void aclsNameAnExchangeAsATopic() {
+        first.run("exchange", "create", "payroll", "--type=fanout").succeeded();
+        first.run("acl", "allow", "clerk", "create,read", "--topic=amq.gen-*").succeeded();
+        first.run("acl", "allow", "clerk", "create", "--topic=mine").succeeded();
+        try (TestConnection clerk = connect(first, "clerk", "/")) {
+            String queue = clerk.queue("", false, Map.of());
+            assertFails(
+                    clerk.exchanges.bind(Binding.toQueue("payroll", queue, "")),
+                    ACCESS_REFUSED,
+                    "READ on topic payroll");
+            assertFails(
+                    clerk.host.publish("payroll", message("", "", Map.of())), ACCESS_REFUSED, "WRITE on topic payroll");
+            assertFails(clerk.host.publish("", message(queue, "", Map.of())), ACCESS_REFUSED, "WRITE");
+            assertFails(clerk.exchanges.delete("payroll"), ACCESS_REFUSED, "DELETE");
+            assertFails(
+                    clerk.exchanges.declare(Exchange.durable("other", ExchangeType.FANOUT)), ACCESS_REFUSED, "CREATE");
+            FieldTable toPayroll = FieldTable.of(Map.of(Exchange.ALTERNATE, "payroll"));
+            assertFails(
+                    clerk.exchanges.declare(new Exchange("mine", ExchangeType.FANOUT, true, false, false, toPayroll)),
+                    ACCESS_REFUSED,
+                    "WRITE on topic payroll");
+            assertFails(
+                    clerk.queues.declare(
+                            "",
+                            QueueArguments.options(false, true, false, Map.of("x-dead-letter-exchange", "payroll"))),
+                    ACCESS_REFUSED,
+                    "WRITE on topic payroll");
+            assertThat(await(clerk.exchanges.list())).isEmpty();
+
+            first.run("acl", "allow", "clerk", "read,write", "--topic=payroll").succeeded();
+            clerk.bind("payroll", queue, "");
+            assertThat(clerk.publish("payroll", "", "paid")).isEqualTo(Routed.STORED);
+        }
+    }
+
+    @Test
+    void connectionsOfAllNodesAreListedAndBlockedWhereTheDiskIsFull() throws Exception {
+        try (TestConnection here = connect(first, "one", "/");
+                TestConnection there = connect(second, "two", "/")) {
+            assertThat(await(there.blocked)).isEqualTo("low on disk");
+
+            assertThat(here.blocked).isNotDone();
+            assertThat(first.run("exchange", "connections").succeeded().out())
+                    .containsPattern("1 .* User:one .* running")
+                    .containsPattern("2 .* User:two .* blocked");
+            HttpRequest metrics = HttpRequest.newBuilder(URI.create("http://" + second.server() + "/metrics"))
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .build();
+            Eventually.holds("the metrics count the connection", AT_MOST, () -> HttpClient.newHttpClient()
+                    .send(metrics, HttpResponse.BodyHandlers.ofString())
+                    .body()
+                    .contains("akkord_exchange_connections{protocol=\"test\"}"));
+        }
+    }
+
+    private static TestConnection connect(EmbeddedNode node, String user, String host) {
+        return new TestConnection(node.client(user), host);
+    }
+
+    private static <T> T await(CompletionStage<T> stage) {
+        return stage.toCompletableFuture()
+                .copy()
+                .orTimeout(AT_MOST.toSeconds(), TimeUnit.SECONDS)
+                .join();
+    }
+}
