@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -82,7 +83,7 @@ final class Backlog {
         dueTimes = Schedule.fromBytes(stored.dueTimes());
         expiryTimes = Schedule.fromBytes(stored.expiryTimes());
         dead = stored.dead();
-        sizes = OffsetNumbers.fromBytes(stored.sizes());
+        sizes = OffsetNumbers.fromBytes(Objects.requireNonNullElse(stored.sizes(), List.of()));
     }
 
     StoredBacklog stored() {

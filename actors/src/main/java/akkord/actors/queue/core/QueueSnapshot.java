@@ -4,6 +4,7 @@ import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.DeathReason;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The persistent state of a queue. Byte arrays are the stored forms of the collections in {@code akkord.protocol.offsets}. */
 @SuppressWarnings("ArrayRecordComponent")
@@ -11,7 +12,7 @@ public record QueueSnapshot(
         long end, int leaderEpoch, StoredBacklog backlog, List<StoredConsumer> consumers, StoredTotals totals)
         implements QueuePersisted {
 
-    /** See the fields of {@link Backlog}. */
+    /** See the fields of {@link Backlog}. @param sizes null in snapshots from before queues had a limit in bytes */
     public record StoredBacklog(
             byte[] open,
             Map<Integer, byte[]> ready,
@@ -23,7 +24,7 @@ public record QueueSnapshot(
             List<byte[]> dueTimes,
             List<byte[]> expiryTimes,
             long dead,
-            List<byte[]> sizes) {}
+            @Nullable List<byte[]> sizes) {}
 
     /** See the fields of {@link Holder}. */
     public record StoredConsumer(

@@ -55,7 +55,8 @@ final class BufferedTransaction implements Transaction {
 
     @Override
     public synchronized void publish(String exchange, QueueMessage message, List<String> moreKeys) {
-        session.check(exchange, message, moreKeys);
+        if (topology.hasLease()) session.check(exchange, message, moreKeys);
+        else session.checkMessage(exchange, message, moreKeys);
         Publish publish = new Publish(exchange, message, List.copyOf(moreKeys));
         long more = publish.heapBytes();
         if (bytes + more > bytesMax)

@@ -103,10 +103,15 @@ final class HostSession implements VirtualHost {
         queues.close();
     }
 
-    /** Throws if the publish is refused whatever its destinations. The exchange is looked up only if the topology is current. */
+    /** Throws if the publish is refused whatever its destinations. Call it within {@link TopologyCopy#whenCurrent}. */
     void check(String exchange, QueueMessage message, List<String> moreKeys) {
+        checkMessage(exchange, message, moreKeys);
+        broker.routing.requireOpen(host, exchange);
+    }
+
+    /** As {@link #check}, without looking up the exchange. */
+    void checkMessage(String exchange, QueueMessage message, List<String> moreKeys) {
         if (guard.isRestricted()) requireWrite(exchange, message, moreKeys);
-        if (broker.topology.hasLease()) broker.routing.requireOpen(host, exchange);
         broker.context.durable().checkSize(message.body().size(), message.sizeInBytes());
         MessageHeaders.problem(message.headers()).ifPresent(problem -> {
             throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
