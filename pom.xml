@@ -22,6 +22,7 @@
     <module>protocol/kafka</module>
     <module>protocol/mqtt</module>
     <module>protocol/stomp</module>
+    <module>protocol/amqp</module>
     <module>protocol/web</module>
     <module>protocol/engine</module>
     <module>protocol/postgres</module>
@@ -55,7 +56,10 @@
     <json.schema.version>2.0.8</json.schema.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <jline.version>3.26.3</jline.version>
+    <rabbitmq-client.version>5.35.0</rabbitmq-client.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
+    <protonj2.version>1.5.0</protonj2.version>
+    <artemis.version>2.57.0</artemis.version>
     <re2j.version>1.8</re2j.version>
     <guava.version>33.4.8-jre</guava.version>
     <lz4.version>1.11.2</lz4.version>
@@ -119,8 +123,18 @@
       </dependency>
       <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
+      <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${rabbitmq-client.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <dependency><groupId>org.apache.qpid</groupId><artifactId>protonj2</artifactId><version>${protonj2.version}</version></dependency>
+      <!-- The parser of selectors needs only a string class of artemis-commons. -->
+      <dependency>
+        <groupId>org.apache.artemis</groupId><artifactId>artemis-selector</artifactId><version>${artemis.version}</version>
+        <exclusions>
+          <exclusion><groupId>commons-beanutils</groupId><artifactId>commons-beanutils</artifactId></exclusion>
+          <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.clients.version}</version>
@@ -168,6 +182,7 @@
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mqtt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-stomp</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-amqp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-postgres</artifactId><version>${project.version}</version></dependency>

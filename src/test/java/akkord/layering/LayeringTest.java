@@ -32,6 +32,7 @@ class LayeringTest {
         "akkord.protocol.memory.core..",
         "akkord.protocol.services.fanout.core..",
         "akkord.protocol.services.mirror.core..",
+        "akkord.protocol.door.amqp.v091.core..",
         "akkord.protocol.door.mqtt.state..",
         "akkord.protocol.door.mqtt.session..",
         "akkord.actors.partition.core..",
@@ -39,6 +40,7 @@ class LayeringTest {
         "akkord.actors.schema.core..",
         "akkord.actors.share.core..",
         "akkord.actors.queue.core..",
+        "akkord.actors.exchange.core..",
         "akkord.protocol.queue.consumer..",
         "akkord.protocol.offsets..",
         "akkord.actors.transaction.core..",
@@ -210,6 +212,7 @@ class LayeringTest {
                                 "..services.client",
                                 "..services.fanout..",
                                 "..services.queue",
+                                "..services.exchange",
                                 "..services.access",
                                 "..services.rights",
                                 "..services.common")))
@@ -295,7 +298,7 @@ class LayeringTest {
                 .check(OURS);
     }
 
-    /** {@code Subscribers} of the controller says why. These two watch what they have spawned. */
+    /** {@code Subscribers} of the controller says why. These watch what they have spawned. */
     @Test
     void nobodyWatchesAnActorOfAnotherNode() {
         noClasses()
@@ -303,6 +306,8 @@ class LayeringTest {
                 .doNotHaveFullyQualifiedName("akkord.sharding.controller.ControllerHost")
                 .and()
                 .doNotHaveFullyQualifiedName("akkord.sharding.schema.RegistryHost")
+                .and()
+                .doNotHaveFullyQualifiedName("akkord.sharding.exchange.TopologyHost")
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "an actor watches another",

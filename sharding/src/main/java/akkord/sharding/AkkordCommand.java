@@ -9,6 +9,7 @@ import akkord.sharding.cli.mirror.MirrorCommand;
 import akkord.sharding.cli.mqtt.MqttCommand;
 import akkord.sharding.cli.produce.ProduceCommand;
 import akkord.sharding.cli.query.QueryCommand;
+import akkord.sharding.cli.queue.ExchangeCommand;
 import akkord.sharding.cli.queue.QueueCommand;
 import akkord.sharding.cli.schema.SchemaCommand;
 import akkord.sharding.cli.security.AclCommand;
@@ -49,6 +50,7 @@ public final class AkkordCommand implements Runnable {
             GroupCommand.class,
             QueueCommand.class,
             MirrorCommand.class,
+            ExchangeCommand.class,
             TransactionCommand.class,
             SchemaCommand.class,
             ClusterCommand.class,

@@ -72,6 +72,7 @@ public final class Backup {
             BackupContents.Builder whole = TopicSelection.withTopics(cut, copied).toBuilder();
             SchemaBackup.take(cluster, folder.schemas()).ifPresent(whole::setSchemas);
             if (topics.isEmpty()) SecurityBackup.take(cluster, folder, listener).ifPresent(whole::setSecurity);
+            if (topics.isEmpty()) whole.addAllVirtualHosts(BackedUpExchanges.take(cluster, copied));
             BackupContents contents = whole.build();
             folder.finish(contents);
             return contents;

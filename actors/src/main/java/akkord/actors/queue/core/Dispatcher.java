@@ -5,9 +5,12 @@ import akkord.actors.queue.core.QueueEvent.Joined;
 import akkord.actors.queue.core.QueueEvent.Left;
 import akkord.actors.queue.core.QueueEvent.Settled;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.queue.keeper.Settlement;
 import akkord.protocol.queue.keeper.Sync;
 import akkord.protocol.queue.keeper.Sync.Step;
 import java.util.ArrayList;
@@ -17,8 +20,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +45,7 @@ final class Dispatcher {
 
     private final Map<String, Request> polls = new LinkedHashMap<>();
     private long turns;
+    private boolean hasPriorities;
 
     private record Request(Holder holder, Presence presence, Sync sync, Consumer<KeeperReply> to) {}
 
@@ -48,6 +54,11 @@ final class Dispatcher {
         int silentTicks;
         long latestNumber;
         long lastTurn;
+        int priority;
+        /** The room of its last request that no grant has used. */
+        long room;
+        /** The messages that the consumer has settled with {@link Outcome#SKIP}. */
+        OffsetSet skipped = new OffsetSet();
     }
 
     Dispatcher(QueueState state, QueueOutbox out, QueueLimits limits) {
@@ -66,6 +77,9 @@ final class Dispatcher {
         }
         presence.latestNumber = sync.number();
         presence.silentTicks = 0;
+        presence.priority = sync.priority();
+        presence.room = sync.room();
+        hasPriorities |= sync.priority() != 0;
         Request replaced = removeRequest(holder.id);
         if (replaced != null)
             out.refuse(replaced.to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the consumer has sent a later request");
@@ -82,7 +96,9 @@ final class Dispatcher {
     /** Grants ready messages, and answers the requests that got some or cannot wait. */
     void dispatch(boolean singleActiveConsumer) {
         long ready = Math.min(state.backlog().readyCount(), GRANTED_PER_DECISION_MAX);
-        if (ready > 0) grant(candidates(singleActiveConsumer), (int) ready);
+        List<Request> candidates = ready > 0 ? candidates(singleActiveConsumer) : List.of();
+        for (int left = (int) ready; left > 0 && !candidates.isEmpty(); )
+            left -= grant(ofHighestPriority(candidates), left);
         urgent.values().forEach(this::answer);
         urgent.clear();
     }
@@ -92,6 +108,13 @@ final class Dispatcher {
         endIf(holder -> ++presence(holder).silentTicks > QueueLimits.LEASE_TICKS, policy);
         urgent.putAll(polls);
         polls.clear();
+        for (Presence presence : presences.values())
+            if (!presence.skipped.isEmpty()) presence.skipped = presence.skipped.between(state.start(), Long.MAX_VALUE);
+    }
+
+    /** For a log that has lost records, since other messages will take their offsets. */
+    void forgetSkipped() {
+        for (Presence presence : presences.values()) presence.skipped = new OffsetSet();
     }
 
     void endIf(Predicate<Holder> condition, Policy policy) {
@@ -131,6 +154,11 @@ final class Dispatcher {
         List<Span> unused = new ArrayList<>(sync.unused());
         if (sync.step() == Step.LEAVE && sync.lastGrant() < holder.grant) unused.addAll(holder.lastGranted);
         if (sync.settlements().isEmpty() && unused.isEmpty() && sync.listens() == holder.listens) return;
+        for (Settlement settlement : sync.settlements())
+            if (settlement.outcome() == Outcome.SKIP)
+                Span.forEach(settlement.offsets(), offset -> {
+                    if (holder.held.contains(offset)) presence(holder).skipped.add(offset);
+                });
         out.emit(new Settled(holder.id, sync.number(), sync.listens(), sync.settlements(), unused, policy));
     }
 
@@ -159,11 +187,41 @@ final class Dispatcher {
                         && request.sync.lastGrant() >= request.holder.grant
                         && (only == null || only == request.holder)) candidates.add(request);
         candidates.sort(Comparator.comparingLong(request -> request.presence.lastTurn));
+        if (hasPriorities && only == null) {
+            int awaited = highestAwaitedPriority(candidates);
+            candidates.removeIf(request -> request.holder.listens && request.sync.priority() < awaited);
+            candidates.sort(Comparator.comparingInt((Request request) -> request.sync.priority())
+                    .reversed());
+        }
         return candidates;
     }
 
-    /** Deals the messages as cards are dealt, but gives each consumer its share in one piece. */
-    private void grant(List<Request> candidates, int messages) {
+    /** Of the consumers that have room, and whose next request is on its way. One that has missed a tick is not waited for. */
+    private int highestAwaitedPriority(List<Request> candidates) {
+        Set<Holder> present = candidates.stream().map(Request::holder).collect(Collectors.toSet());
+        int highest = Integer.MIN_VALUE;
+        for (Holder holder : state.consumers()) {
+            Presence presence = presence(holder);
+            if (holder.listens && presence.room > 0 && presence.silentTicks <= 1 && !present.contains(holder))
+                highest = Math.max(highest, presence.priority);
+        }
+        return highest;
+    }
+
+    /** A view of the first candidates. */
+    private static List<Request> ofHighestPriority(List<Request> candidates) {
+        int count = 1;
+        while (count < candidates.size()
+                && candidates.get(count).sync.priority()
+                        == candidates.get(0).sync.priority()) count++;
+        return candidates.subList(0, count);
+    }
+
+    /**
+     * Deals the messages as cards are dealt, but gives each consumer its share in one piece. Removes the candidates that had a
+     * share, and returns the number of granted messages. It is below the shares if consumers have skipped the ready messages.
+     */
+    private int grant(List<Request> candidates, int messages) {
         int[] shares = new int[candidates.size()];
         int left = messages;
         for (int before = -1; left > 0 && left != before; ) {
@@ -176,12 +234,21 @@ final class Dispatcher {
                 left -= more;
             }
         }
-        for (int index = 0; index < shares.length && shares[index] > 0; index++) {
-            Request request = candidates.get(index);
-            out.emit(new Granted(request.holder.id, state.backlog().peek(shares[index])));
+        int served = 0;
+        long granted = 0;
+        for (; served < shares.length && shares[served] > 0; served++) {
+            Request request = candidates.get(served);
+            List<Span> offsets = state.backlog().peek(shares[served], request.presence.skipped);
+            if (offsets.isEmpty()) continue;
+            long count = offsets.stream().mapToLong(Span::count).sum();
+            granted += count;
+            request.presence.room -= count;
+            out.emit(new Granted(request.holder.id, offsets));
             request.presence.lastTurn = ++turns;
             if (polls.remove(request.holder.id) != null) urgent.put(request.holder.id, request);
         }
+        candidates.subList(0, served).clear();
+        return (int) granted;
     }
 
     private void answer(Request request) {

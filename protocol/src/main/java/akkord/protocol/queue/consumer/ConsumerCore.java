@@ -50,6 +50,7 @@ public final class ConsumerCore<C> {
     private final String id;
     private final String process;
     private final boolean exclusive;
+    private final int priority;
     private final Deque<Call<C>> waiting = new ArrayDeque<>();
     private final List<Call<C>> sent = new ArrayList<>();
     private final Deque<Offer> granted = new ArrayDeque<>();
@@ -66,11 +67,12 @@ public final class ConsumerCore<C> {
     private boolean hasEnded;
 
     /** @param joined completes when the keeper has accepted the consumer */
-    public ConsumerCore(String id, String process, int prefetch, boolean exclusive, C joined) {
+    public ConsumerCore(String id, String process, int prefetch, boolean exclusive, int priority, C joined) {
         this.id = id;
         this.process = process;
         this.prefetch = prefetch;
         this.exclusive = exclusive;
+        this.priority = priority;
         enqueue(Kind.JOIN, joined);
     }
 
@@ -123,7 +125,7 @@ public final class ConsumerCore<C> {
         if (hasEnded || (unanswered != null && unanswered.step() != Step.POLL)) return null;
         while (!granted.isEmpty() && held.size() + reading.size() + granted.size() > prefetch)
             Span.append(unused, granted.removeLast().first());
-        boolean hasNews = !waiting.isEmpty() || !unused.isEmpty() || (!granted.isEmpty() && !hasLease(nowMillis));
+        boolean hasNews = hasCallToSend() || !unused.isEmpty() || (!granted.isEmpty() && !hasLease(nowMillis));
         if (!hasNews && unanswered != null && (unanswered.room() > 0 || room() == 0)) return null;
         List<Settlement> settlements = new ArrayList<>();
         Step step = hasNews ? gather(settlements) : Step.POLL;
@@ -136,6 +138,7 @@ public final class ConsumerCore<C> {
                 step,
                 prefetch > 0,
                 exclusive,
+                priority,
                 lastGrant,
                 room,
                 settlements,
@@ -216,11 +219,16 @@ public final class ConsumerCore<C> {
         return (int) Math.max(0, Math.min(Sync.GRANT_MAX, room));
     }
 
+    /** A pull waits for the read in progress, or it would overtake those messages, or miss them. */
+    private boolean hasCallToSend() {
+        return !waiting.isEmpty() && (waiting.element().kind != Kind.PULL || reading.isEmpty());
+    }
+
     /** Moves waiting calls into the next request. A close goes alone, because a repeated one cannot confirm settlements. */
     private Step gather(List<Settlement> settlements) {
         int offsets = 0;
-        while (!waiting.isEmpty()) {
-            Call<C> call = waiting.peek();
+        while (hasCallToSend()) {
+            Call<C> call = waiting.element();
             offsets += call.offsets.size();
             if (!sent.isEmpty() && (call.kind == Kind.CLOSE || offsets > Sync.SETTLED_MAX)) break;
             sent.add(waiting.remove());

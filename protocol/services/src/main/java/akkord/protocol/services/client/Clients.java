@@ -4,9 +4,13 @@ import akka.actor.typed.ActorSystem;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.access.Login;
+import akkord.protocol.services.exchange.Connection;
+import akkord.protocol.services.exchange.VirtualHost;
 import akkord.protocol.services.queue.Queues;
 import com.google.common.base.Suppliers;
 import com.typesafe.config.Config;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -16,14 +20,21 @@ import java.util.function.Supplier;
  */
 public final class Clients {
 
+    /** Opens a connection's access to a virtual host. */
+    public interface VirtualHosts {
+        CompletionStage<VirtualHost> open(Login login, String name, Connection connection);
+    }
+
     private final MemoryBudget memory;
     private final Supplier<Producers> producers;
     private final Supplier<HeldRecords> heldRecords;
     private final Supplier<FollowSettings> followSettings;
     private final Function<CallerServices, Queues> queues;
+    private final VirtualHosts virtualHosts;
 
     /** @param queues opens a connection's access to the work queues */
-    public Clients(ActorSystem<?> system, Function<CallerServices, Queues> queues) {
+    public Clients(ActorSystem<?> system, Function<CallerServices, Queues> queues, VirtualHosts virtualHosts) {
+        this.virtualHosts = virtualHosts;
         this.queues = queues;
         Config http = system.settings().config().getConfig("akkord.http");
         memory = NodeMemory.of(system);
@@ -43,6 +54,10 @@ public final class Clients {
 
     Queues queues(CallerServices services) {
         return queues.apply(services);
+    }
+
+    VirtualHosts virtualHosts() {
+        return virtualHosts;
     }
 
     MemoryBudget memory() {

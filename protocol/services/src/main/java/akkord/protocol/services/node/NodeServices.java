@@ -12,6 +12,8 @@ import akkord.protocol.grpc.v1.Balance;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterClient;
 import akkord.protocol.grpc.v1.Consumer;
+import akkord.protocol.grpc.v1.ExchangeAdmin;
+import akkord.protocol.grpc.v1.ExchangeAdminClient;
 import akkord.protocol.grpc.v1.Features;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
@@ -33,6 +35,7 @@ import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metrics.Reporter;
 import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Caller;
@@ -49,6 +52,9 @@ import akkord.protocol.services.access.PeerClients;
 import akkord.protocol.services.backup.BackupContext;
 import akkord.protocol.services.backup.BackupsService;
 import akkord.protocol.services.balance.BalanceService;
+import akkord.protocol.services.broker.Broker;
+import akkord.protocol.services.broker.BrokerContext;
+import akkord.protocol.services.broker.ExchangeAdminService;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.Clients;
@@ -85,6 +91,7 @@ import akkord.protocol.services.produce.SequencedProduce;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
+import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.admin.QueueAdminService;
 import akkord.protocol.services.queue.admin.QueueMetrics;
@@ -120,6 +127,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,6 +152,8 @@ public final class NodeServices {
     private final MqttSwitch mqtt = new MqttSwitch();
     private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
+    private final Supplier<Broker> broker;
+    private volatile Reporter exchangeMetrics = List::of;
 
     /** Each method of a service needs a row in {@link MethodRights}. */
     public NodeServices(ActorSystem<?> system, DoorContext context) {
@@ -160,14 +170,29 @@ public final class NodeServices {
         ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
-        durableQueues = Suppliers.memoize(
-                () -> new DurableQueues(queues(system, context, settings, creation, fetch.forMembers(), produce)));
-        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() ->
-                new TemporaryQueues(context.nodeId(), context.peers(system), context.metadata(), () -> durableQueues
-                        .get()
-                        .open()));
+        durableQueues = Suppliers.memoize(() -> new DurableQueues(
+                queues(system, context, settings, creation, fetch.forMembers(), produce), this::exchanges));
+        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() -> new TemporaryQueues(
+                context.nodeId(),
+                context.peers(system),
+                context.metadata(),
+                () -> durableQueues.get().open(),
+                this::exchanges));
         Supplier<Queues> allQueues =
                 Suppliers.memoize(() -> temporaryQueues.get().open());
+        GuardContext guards = guards(system, context, settings);
+        broker = Suppliers.memoize(() -> withMetrics(new Broker(new BrokerContext(
+                system,
+                context.nodeId(),
+                context.metadata(),
+                context.exchanges(),
+                () -> temporaryQueues.get().open(),
+                this::ownClient,
+                guards,
+                context.folders(),
+                durableSettings(system, settings)))));
+        Supplier<PeerClients<ExchangeAdminClient>> exchangePeers = Suppliers.memoize(
+                () -> new PeerClients<>(context.peers(system), ExchangeAdminClient::create, channel -> channel));
         monitor = monitor(system, context, groups, queueMetrics(system, context, allQueues, temporaryQueues));
         sql = new LazySql(system, context, creation, this::client);
         Schemas schemas = schemas(system, context);
@@ -183,6 +208,12 @@ public final class NodeServices {
                 new Service<>(Schemas.name, Schemas.class, schemas),
                 new Service<>(Groups.name, Groups.class, groups),
                 new Service<>(QueueAdmin.name, QueueAdmin.class, new QueueAdminService(allQueues)),
+                Service.perCaller(
+                        ExchangeAdmin.name,
+                        ExchangeAdmin.class,
+                        caller -> new ExchangeAdminService(broker, caller.login(), node -> exchangePeers
+                                .get()
+                                .of(node))),
                 new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
                 new Service<>(Consumer.name, Consumer.class, consumer),
                 new Service<>(Security.name, Security.class, security(system, context, settings)),
@@ -206,13 +237,15 @@ public final class NodeServices {
         sequencedWrites = new SequencedProduce(produce);
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
         delayedRecords = new DelayScan(context.metadata(), fetch);
-        GuardContext guards = guards(system, context, settings);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
-        clients = new Clients(system, client -> {
-            CombinedQueues unguarded = temporaryQueues.get().open();
-            return new GuardedQueues(unguarded, unguarded::generateName, client.login(), guards);
-        });
+        clients = new Clients(
+                system,
+                client -> {
+                    CombinedQueues unguarded = temporaryQueues.get().open();
+                    return new GuardedQueues(unguarded, unguarded::generateName, client.login(), guards);
+                },
+                (login, host, connection) -> broker.get().open(login, host, connection));
     }
 
     /**
@@ -312,6 +345,15 @@ public final class NodeServices {
     /** Checks no rights. Built at the first call, so that a node without queues loads none of their classes. */
     public DurableQueues durableQueues() {
         return durableQueues.get();
+    }
+
+    private Broker withMetrics(Broker created) {
+        exchangeMetrics = created::report;
+        return created;
+    }
+
+    private ExchangeAccess exchanges() {
+        return broker.get();
     }
 
     private static DurableContext queues(
@@ -501,7 +543,7 @@ public final class NodeServices {
                 system.settings().config().getConfig("akkord.metrics")));
     }
 
-    private static MonitorService monitor(
+    private MonitorService monitor(
             ActorSystem<?> system, DoorContext context, GroupsService groups, Supplier<QueueMetrics> queues) {
         PeerClients<MonitorClient> peers = new PeerClients<>(
                 context.peers(system),
@@ -521,7 +563,9 @@ public final class NodeServices {
                         peers::of,
                         system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
                         MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))),
-                () -> queues.get().report());
+                () -> queues.get().report().thenApply(families -> Stream.concat(
+                                families.stream(), exchangeMetrics.report().stream())
+                        .toList()));
     }
 
     private static Query queries(ActorSystem<?> system, DoorContext context, LeaderReads leaders) {

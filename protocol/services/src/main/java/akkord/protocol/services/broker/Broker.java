@@ -1,0 +1,162 @@
+package akkord.protocol.services.broker;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akkord.protocol.exchange.Endpoint;
+import akkord.protocol.exchange.Exchange;
+import akkord.protocol.exchange.Instance;
+import akkord.protocol.exchange.Topology;
+import akkord.protocol.exchange.TopologyChange;
+import akkord.protocol.exchange.TopologyRules;
+import akkord.protocol.metrics.Family;
+import akkord.protocol.queue.Deaths;
+import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.services.access.Login;
+import akkord.protocol.services.broker.core.Router;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.exchange.Connection;
+import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.exchange.VirtualHost;
+import akkord.protocol.services.queue.DeadLetter;
+import akkord.protocol.services.queue.ExchangeAccess;
+import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.services.queue.temporary.CombinedQueues;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The virtual hosts and exchanges as one node serves them. Any thread. */
+public final class Broker implements ExchangeAccess {
+
+    final BrokerContext context;
+    final ExchangeSettings settings;
+    final TopologyCopy topology;
+    final MessageRouting routing;
+    final OpenConnections connections;
+    final TopicForwarders forwarders = new TopicForwarders(this);
+
+    /** The node's own access. */
+    final CombinedQueues queues;
+
+    /** The removals of bindings that this node's deleted queues have started. */
+    private final Set<CompletableFuture<?>> removals = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isStopping;
+
+    public Broker(BrokerContext context) {
+        this.context = context;
+        settings = ExchangeSettings.from(context.system().settings().config());
+        topology = new TopologyCopy(context, settings, this::afterRenewal);
+        queues = context.queues().get();
+        routing = new MessageRouting(context, topology, queues);
+        connections = new OpenConnections(context, settings);
+        CoordinatedShutdown shutdown = CoordinatedShutdown.get(context.system());
+        shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "topic forwarders", () -> {
+            isStopping = true;
+            forwarders.stop();
+            return completedFuture(Done.getInstance());
+        });
+        shutdown.addTask(CoordinatedShutdown.PhaseServiceStop(), "exchanges", () -> topology.stop()
+                .thenApply(left -> Done.getInstance()));
+    }
+
+    /** Opens a connection's access to a virtual host. */
+    public CompletionStage<VirtualHost> open(Login login, String host, Connection connection) {
+        return topology.whenCurrent(() -> {
+            requireHost(host);
+            HostSession session = new HostSession(this, login, host, connection);
+            connections.add(session);
+            return completedFuture(session);
+        });
+    }
+
+    @Override
+    public CompletionStage<?> routeDeadLetter(String host, QueueMessage letter) {
+        String exchange =
+                MessageHeaders.text(letter.headers(), MessageHeaders.EXCHANGE).orElse(Exchange.DEFAULT);
+        return forward(
+                host,
+                exchange,
+                letter,
+                DeadLetter.copyKeys(letter),
+                to -> to.kind() == Endpoint.Kind.QUEUE && Deaths.isCycle(letter.headers(), to.name()));
+    }
+
+    /** This node's metrics. */
+    public List<Family> report() {
+        return BrokerMetrics.report(connections.all(), routing, topology.read(router -> router.topology()
+                .heapBytes()));
+    }
+
+    /**
+     * Publishes for the node itself. With several destinations only a retriable failure counts, because the caller then repeats the message
+     * for all of them.
+     */
+    CompletionStage<Routed> forward(
+            String host, String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
+        return topology.whenCurrent(() -> {
+            List<CompletableFuture<Routed>> copies = routing.store(host, exchange, message, moreKeys, skips);
+            if (copies.size() > 1) copies.replaceAll(copy -> copy.exceptionallyCompose(this::droppedUnlessRetriable));
+            return MessageRouting.all(copies);
+        });
+    }
+
+    @Override
+    public void queueDeleted(Instance queue) {
+        CompletableFuture<?> removal = removeBindings(queue).toCompletableFuture();
+        removals.add(removal);
+        removal.whenComplete((removed, failure) -> removals.remove(removal));
+    }
+
+    /** Reads the topology after the queues that this node has deleted so far have lost their bindings, and with them their exchanges. */
+    <T> CompletionStage<T> read(Function<Topology, T> reader) {
+        return afterRemovals()
+                .thenCompose(done -> topology.whenCurrent(
+                        () -> completedFuture(topology.read(router -> reader.apply(router.topology())))));
+    }
+
+    CompletionStage<Void> change(TopologyChange change) {
+        return afterRemovals().thenCompose(done -> topology.change(change));
+    }
+
+    /** Tries until it succeeds or the node stops. */
+    CompletionStage<Void> removeBindings(Instance deleted) {
+        return topology.change(new TopologyChange.RemoveInstance(deleted))
+                .exceptionallyCompose(failure -> CallFailure.of(failure).isRetriable() && !topology.isStopped()
+                        ? removeBindings(deleted)
+                        : completedFuture(null));
+    }
+
+    void requireHost(String host) {
+        TopologyRules.checkHost(host);
+        if (!hasHost(host)) throw TopologyRules.missingHost(host);
+    }
+
+    private boolean hasHost(String host) {
+        return topology.read(router -> router.topology().hosts().contains(host));
+    }
+
+    private CompletionStage<?> afterRemovals() {
+        return CompletableFuture.allOf(removals.toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, settings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void afterRenewal(boolean forwards) {
+        connections.closeUnless(this::hasHost);
+        forwarders.follow(topology.read(Router::linksFromTopics), forwards && !isStopping);
+    }
+
+    private CompletionStage<Routed> droppedUnlessRetriable(Throwable failure) {
+        if (CallFailure.of(failure).isRetriable()) return failedFuture(failure);
+        routing.dropped.increment();
+        return completedFuture(Routed.UNROUTABLE);
+    }
+}
