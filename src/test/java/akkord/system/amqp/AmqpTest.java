@@ -222,6 +222,31 @@ class AmqpTest {
     }
 
     @Test
+    void anAutoDeleteQueueGoesWithItsLastConsumerThoughThatHoldsAMessage() throws Exception {
+        channel.queueDeclare(name, false, false, true, null);
+        send(channel, "", name, "held");
+        Inbox inbox = consume(channel, name, false);
+        long tag = inbox.next().getEnvelope().getDeliveryTag();
+
+        channel.basicCancel(inbox.tag());
+
+        assertThat(refusal(connection, own -> own.queueDeclarePassive(name))).startsWith("404");
+        channel.txSelect();
+        channel.basicAck(tag, false);
+        channel.txCommit();
+    }
+
+    @Test
+    void getFindsANewQueueOfTheSameName() throws Exception {
+        for (String body : List.of("first", "second", "third")) {
+            durable(name, Map.of());
+            send(channel, "", name, body);
+            assertThat(drain(channel, name)).containsExactly(body);
+            channel.queueDelete(name, true, true);
+        }
+    }
+
+    @Test
     void deletingAQueueCancelsItsConsumersAndTheirAcksStayValid() throws Exception {
         durable(name, Map.of());
         send(channel, "", name, "held");

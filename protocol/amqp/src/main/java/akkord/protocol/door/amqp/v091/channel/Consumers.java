@@ -3,6 +3,8 @@ package akkord.protocol.door.amqp.v091.channel;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_ALLOWED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_IMPLEMENTED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.PRECONDITION_FAILED;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import akkord.protocol.door.amqp.v091.core.ChannelState;
 import akkord.protocol.door.amqp.v091.core.Deliveries;
@@ -22,6 +24,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +38,9 @@ final class Consumers implements QueueConsumer.Owner {
 
     /** The pseudo-queue of RabbitMQ's direct reply-to. Here an exclusive queue with a generated name stands behind it. */
     static final String DIRECT_REPLY_TO = "amq.rabbitmq.reply-to";
+
+    /** A subscription for {@code basic.get} stays at least this long, so that a loop of gets does not start one for each message. */
+    private static final long PULLER_MILLIS = 500;
 
     private static final long CONSUMER_BYTES = 2 << 10;
     private static final long DELIVERY_BYTES = 112;
@@ -143,7 +149,19 @@ final class Consumers implements QueueConsumer.Owner {
         byTag.remove(consumer.tag, consumer);
         if (consumer.equals(replies)) replies = null;
         CompletionStage<?> stopped = consumer.cancel();
-        return consumer.isFinished() ? close(consumer) : stopped;
+        return consumer.isFinished() ? close(consumer) : stopped.thenCompose(done -> closeIfLastOfAutoDelete(consumer));
+    }
+
+    /** An auto-delete queue goes with its last consumer, even if that one still holds messages. Never fails. */
+    private CompletionStage<Void> closeIfLastOfAutoDelete(QueueConsumer consumer) {
+        return consumer.quietly(channel.queues()
+                .describe(consumer.queue)
+                .thenComposeAsync(
+                        found -> found.queue().options().autoDelete()
+                                        && found.counts().consumers() == 0
+                                ? consumer.close()
+                                : completedFuture(null),
+                        session.eventLoop()));
     }
 
     private CompletionStage<?> close(QueueConsumer consumer) {
@@ -161,7 +179,7 @@ final class Consumers implements QueueConsumer.Owner {
     @Override
     public void onEnded(QueueConsumer consumer, Throwable reason) {
         if (!subscribed.contains(consumer)) return;
-        if (!Failures.isMissing(reason)) {
+        if (!Failures.isMissing(reason) && !consumer.isIdlePuller()) {
             channel.fail().accept(Failures.of(reason), MethodId.NONE);
             return;
         }
@@ -210,10 +228,22 @@ final class Consumers implements QueueConsumer.Owner {
                 .shortString(outgoing.routingKey());
     }
 
+    /** A known subscription may belong to a deleted queue of the same name, so a new one gets a second attempt. */
     CompletionStage<?> get(Method.Get request) {
         String queue = channel.state().queue(request.queue());
         QueueConsumer known = pullersByQueue.get(queue);
-        if (known != null) return pull(known, request.noAck());
+        if (known == null) return pullAnew(queue, request.noAck());
+        return known.subscription()
+                .pull()
+                .handleAsync(
+                        (pulled, failure) -> failure == null
+                                ? answer(known, pulled, request.noAck())
+                                : pullAnew(queue, request.noAck()),
+                        session.eventLoop())
+                .thenCompose(answered -> answered);
+    }
+
+    private CompletionStage<Void> pullAnew(String queue, boolean noAck) {
         QueueConsumer puller = newConsumer(queue, "", false);
         return channel.queues()
                 .consume(queue, ConsumeOptions.prefetch(0), puller)
@@ -222,18 +252,26 @@ final class Consumers implements QueueConsumer.Owner {
                             subscribed.add(puller);
                             pullersByQueue.put(queue, puller);
                             puller.start(subscription);
-                            return pull(puller, request.noAck());
+                            CompletableFuture.delayedExecutor(PULLER_MILLIS, MILLISECONDS, session.eventLoop())
+                                    .execute(() -> retire(puller));
+                            return subscription.pull();
                         },
-                        session.eventLoop());
+                        session.eventLoop())
+                .thenCompose(pulled -> answer(puller, pulled, noAck));
     }
 
-    private CompletionStage<?> pull(QueueConsumer puller, boolean noAck) {
-        return puller.subscription().pull().thenCompose(pulled -> {
-            if (pulled.isEmpty()) return channel.then(ChannelContext.DONE, now -> gotNothing(puller));
-            return channel.then(
-                    channel.queues().describe(puller.queue),
-                    queue -> got(puller, pulled.get(), noAck, queue.counts().ready()));
-        });
+    private void retire(QueueConsumer puller) {
+        if (!subscribed.contains(puller)) return;
+        puller.retire();
+        settling.add(puller);
+        channel.wake().run();
+    }
+
+    private CompletionStage<Void> answer(QueueConsumer puller, Optional<QueueDelivery> pulled, boolean noAck) {
+        if (pulled.isEmpty()) return channel.then(ChannelContext.DONE, now -> gotNothing(puller));
+        return channel.then(
+                channel.queues().describe(puller.queue),
+                queue -> got(puller, pulled.get(), noAck, queue.counts().ready()));
     }
 
     private void gotNothing(QueueConsumer puller) {

@@ -53,6 +53,8 @@ final class QueueConsumer implements DeliveryListener {
     private CompletionStage<?> returning = ChannelContext.DONE;
     private int unsettled;
     private boolean isCancelled;
+    private boolean isRetired;
+    private boolean isClosed;
 
     QueueConsumer(String queue, String tag, boolean noAck, Executor eventLoop, Owner owner) {
         this.queue = queue;
@@ -119,7 +121,7 @@ final class QueueConsumer implements DeliveryListener {
 
     /** The messages of a deleted queue need no settlement. Any other ended subscription makes the commit fail. */
     void settleIn(Transaction transaction, long messageId, Outcome outcome) {
-        if (endReason == null || !Failures.isMissing(endReason))
+        if (!isClosed && (endReason == null || !Failures.isMissing(endReason)))
             transaction.settle(subscription(), List.of(messageId), outcome);
         unsettled--;
     }
@@ -147,13 +149,23 @@ final class QueueConsumer implements DeliveryListener {
 
     /** Whether only {@link #close} is left to do. */
     boolean isFinished() {
-        return unsettled == 0 && (isCancelled || tag.isEmpty());
+        return unsettled == 0 && (isCancelled || isRetired);
+    }
+
+    /** Lets a subscription for {@code basic.get} finish as soon as it holds no message. */
+    void retire() {
+        isRetired = true;
+    }
+
+    boolean isIdlePuller() {
+        return unsettled == 0 && tag.isEmpty();
     }
 
     /** Requeues the unsettled messages. Never fails. */
-    CompletionStage<?> close() {
+    CompletionStage<Void> close() {
         if (!isCancelled && !waiting.isEmpty()) cancel();
         isCancelled = true;
+        isClosed = true;
         sendSettlements();
         return quietly(subscription().close());
     }
@@ -166,7 +178,7 @@ final class QueueConsumer implements DeliveryListener {
         written.complete(null);
     }
 
-    CompletionStage<?> quietly(CompletionStage<Void> call) {
+    CompletionStage<Void> quietly(CompletionStage<Void> call) {
         return call.exceptionally(failure -> {
             LOG.debug("a call of an ended consumer of {} has failed: {}", queue, failure.toString());
             return null;
