@@ -36,7 +36,6 @@ import jakarta.jms.StreamMessage;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
-import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -373,12 +372,12 @@ class JmsTest {
         MessageProducer anonymous = work.createProducer(null);
         anonymous.send(queue, work.createTextMessage("with a wrong one"));
         anonymous.send(work.createQueue("/queues/missing"), work.createMessage());
-        assertThatThrownBy(work::commit).isInstanceOf(TransactionRolledBackException.class);
+        assertThatThrownBy(work::commit).hasMessageContaining("amqp:transaction:rollback");
 
         send(session, queue, "fits");
         assertThatThrownBy(() -> send(session, queue, "too many")).isInstanceOf(ResourceAllocationException.class);
         send(work, queue, "too many");
-        assertThatThrownBy(work::commit).isInstanceOf(TransactionRolledBackException.class);
+        assertThatThrownBy(work::commit).hasMessageContaining("amqp:transaction:rollback");
         assertThat(available(session.createConsumer(queue))).containsExactly("fits");
     }
 

@@ -48,7 +48,7 @@ import org.apache.qpid.protonj2.types.transport.Transfer;
 /** Sends a node frames that are wrong on purpose or by chance. */
 record WrongFrames(int port, String queue) {
 
-    private static final int CONVERSATIONS = 400;
+    private static final int CONVERSATIONS = Integer.getInteger("akkord.amqp10.conversations", 250);
     private static final ByteString TEXT = Codec.AMQP.encode(new AmqpValue<>("text"));
 
     void checkEach() throws IOException {

@@ -33,8 +33,9 @@ enum SectionType {
 
     /** @throws AmqpException if no section starts at {@code from} */
     static SectionType at(ByteString message, int from) {
-        int end = Encoded.end(message, from + 1);
-        if (message.byteAt(from) == EncodingCodes.DESCRIBED_TYPE_INDICATOR && end - from <= DESCRIPTOR_BYTES_MAX) {
+        boolean isDescribed = message.byteAt(from) == EncodingCodes.DESCRIBED_TYPE_INDICATOR;
+        int end = isDescribed ? Encoded.end(message, from + 1) : from;
+        if (isDescribed && end - from <= DESCRIPTOR_BYTES_MAX) {
             Object descriptor = message.byteAt(from + 1) == EncodingCodes.SMALLULONG
                     ? UnsignedLong.valueOf(message.byteAt(from + 2))
                     : Codec.AMQP.decode(message.substring(from + 1, end));
