@@ -34,7 +34,7 @@ final class StartSteps {
     /** Has no timeout, because the join has its own. */
     void awaitJoined(CompletionStage<Boolean> joined) {
         try {
-            joined.toCompletableFuture().get();
+            unlessStopped(joined).get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StartFailedException("joining the cluster was interrupted", e);
