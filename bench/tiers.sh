@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Sourced by `run`, after kafka-port.sh: what tiered storage costs a node, with a folder as its store.
+# TIER_STORE names another store, as options of the JVM: "-Dakkord.store.bucket=... -Dakkord.store.endpoint=...".
 
 TIER_PARTITIONS=100
-TIER_SEGMENTS_EACH=10000
+TIER_SEGMENTS_EACH=${TIER_SEGMENTS_EACH:-10000} # 0 leaves out the heap
 TIER_SENDING="batch.size=131072 linger.ms=5"
 
 tier_command() { "$HOME_OF_AKKORD/bin/akkord" "$@" --server "127.0.0.1:$GRPC_PORT"; }
@@ -18,13 +19,14 @@ send_and_upload() { # topic; prints MB a second of the send alone
 }
 
 tiers() {
-  local round reader
+  local round reader store
   build_kafka
   for ((round = 1; round <= ROUNDS; round++)); do
     say "tiers: round $round of $ROUNDS"
     rm -rf "$WORK/store" && mkdir "$WORK/store"
+    store="${TIER_STORE:--Dakkord.store.folder=$WORK/store} -Dakkord.store.prefix=bench-$$-$round/"
     # The cache is smaller than the history, so that each read of it downloads.
-    AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} -Dakkord.store.folder=$WORK/store -Dakkord.store.cache-size=256MiB -Dakkord.store.check-interval=1s" \
+    AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} $store -Dakkord.store.cache-size=256MiB -Dakkord.store.check-interval=1s" \
       start_broker akkord
     tier_topic warm true && send_and_upload warm >/dev/null
     tool ReadAll "$AT" warm "$KAFKA_RECORDS" >/dev/null
@@ -39,9 +41,9 @@ tiers() {
     tool Ping "$AT" beside "$LATENCY_MESSAGES" | awk '{ print $2 }' >>"$WORK/tiers-p99-beside"
     rm "$WORK/reading" && wait "$reader"
     end TERM "$NODE"
+    # shellcheck disable=SC2086 # options are words
+    "$JAVA" -Xmx512m $store -cp "$AKKORD_CP" StoreSpeed >>"$WORK/tiers-store" 2>>"$WORK/tools.log"
   done
-  "$JAVA" -Xmx320m -Xmn32m -XX:+UseParallelGC -cp "$AKKORD_CP" RemoteSegments "$WORK/segments" "$TIER_PARTITIONS" "$TIER_SEGMENTS_EACH" 2>>"$WORK/tools.log" |
-    awk -v to="$WORK/tiers-heap" '/^heap/ { print $2 >(to "-before"); print $3 >(to "-loaded"); print $4 >(to "-idle") }'
   result "send, not tiered" MB/s "$WORK/tiers-plain"
   result "  CPU a GiB" s "$WORK/tiers-plain-cpu"
   result "send, while uploads run" MB/s "$WORK/tiers-tiered"
@@ -50,8 +52,12 @@ tiers() {
   result "  CPU a GiB" s "$WORK/tiers-local-cpu"
   result "read, from the store" MiB/s "$WORK/tiers-remote"
   result "  CPU a GiB" s "$WORK/tiers-remote-cpu"
+  result "read, the store alone" MiB/s "$WORK/tiers-store"
   result "there and back, 99 %" ms "$WORK/tiers-p99"
   result "  while a consumer reads from the store" ms "$WORK/tiers-p99-beside"
+  [ "$TIER_SEGMENTS_EACH" != 0 ] || return 0
+  "$JAVA" -Xmx320m -Xmn32m -XX:+UseParallelGC -cp "$AKKORD_CP" RemoteSegments "$WORK/segments" "$TIER_PARTITIONS" "$TIER_SEGMENTS_EACH" 2>>"$WORK/tools.log" |
+    awk -v to="$WORK/tiers-heap" '/^heap/ { print $2 >(to "-before"); print $3 >(to "-loaded"); print $4 >(to "-idle") }'
   result "live heap with $TIER_PARTITIONS partitions" MiB "$WORK/tiers-heap-before"
   result "  with $TIER_SEGMENTS_EACH remote segments each" MiB "$WORK/tiers-heap-loaded"
   result "  when their keepers are idle" MiB "$WORK/tiers-heap-idle"
