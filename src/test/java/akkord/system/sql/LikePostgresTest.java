@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Generated questions about generated data get PostgreSQL's answers. {@code -Dakkord.sql.questions=N} asks more of them. */
+/** Generated questions about generated data get PostgreSQL's answers. {@code -Dakkord.sql.questions=N} asks N new ones. */
 @Tag("faults")
 @ExtendWith(SqlNode.Shared.class)
 @Execution(ExecutionMode.CONCURRENT)
@@ -39,7 +39,11 @@ class LikePostgresTest {
     /** The days around a change to summer time. */
     private static final Instant START = Instant.parse("2026-03-21T00:00:00Z");
 
-    private final long seed = Long.getLong("seed", new Random().nextLong());
+    /** The usual run always asks the same questions. One of them divides a sum of lengths. */
+    private static final long USUAL_SEED = -8860635853983423753L;
+
+    private final long seed = Long.getLong(
+            "seed", System.getProperty("akkord.sql.questions") == null ? USUAL_SEED : new Random().nextLong());
     private final Random random = new Random(seed);
 
     @Test

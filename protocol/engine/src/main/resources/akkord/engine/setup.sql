@@ -11,6 +11,7 @@ SET GLOBAL errors_as_json = true;
 -- TreeDialect calls these.
 CREATE MACRO pg_addend(value SMALLINT) AS value, (value INTEGER) AS value, (value BIGINT) AS CAST(value AS DECIMAL(19, 0)), (value) AS value;
 CREATE MACRO pg_numeric(value) AS value * CAST(1 AS DECIMAL(1, 0));
+CREATE MACRO pg_int4(value) AS CAST(value AS INTEGER);
 CREATE MACRO pg_float8(part) AS CAST(part AS DOUBLE);
 CREATE MACRO pg_seconds(microseconds) AS CAST(microseconds AS DOUBLE) / 1000000;
 

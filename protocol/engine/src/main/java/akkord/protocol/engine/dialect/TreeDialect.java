@@ -104,6 +104,9 @@ public final class TreeDialect {
             case TokenDialect.JSON_ARROW ->
                 expression.put("function_name", "json_extract").put("is_operator", false);
             case "sum" -> typeSum(expression);
+            // DuckDB's are bigints, whose sum is numeric and would be divided with a fraction.
+            case "length", "char_length", "character_length", "octet_length", "position", "strpos" ->
+                wrap(expression, "pg_int4");
             case "date_part" -> typeDatePart(expression);
             case "to_char" -> DateFormats.translate(duck, expression);
             case "current_user", "session_user", "current_role", "pg_get_userbyid" -> constant(expression, user);
