@@ -124,6 +124,7 @@ public final class BackupFolder {
     private static boolean isExtended(BackupContents contents) {
         return contents.hasSchemas()
                 || contents.hasSecurity()
+                || contents.getVirtualHostsCount() > 0
                 || contents.getTopicsList().stream()
                         .flatMap(topic -> topic.getPartitionsList().stream())
                         .anyMatch(partition -> partition.getEarlierCount() > 0);

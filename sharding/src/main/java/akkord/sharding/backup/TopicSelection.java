@@ -16,7 +16,7 @@ final class TopicSelection {
     private TopicSelection() {}
 
     /**
-     * The named topics and the groups that read them, without the cluster's settings and users; settings and exchanges; everything if no topic is named.
+     * The named topics and the groups that read them, without the cluster's settings, users and exchanges; everything if no topic is named.
      *
      * @param source "cluster" or "backup", for the error message about a missing topic
      */
