@@ -542,6 +542,40 @@ class MqttTest {
     }
 
     @Test
+    void aRoutingRuleChoosesThePartitionsAndSubscribersKeepThePublishersOrder() {
+        node.run(
+                        "topic",
+                        "create",
+                        "ruled",
+                        "--partitions=3",
+                        "--config=akkord.routing.values=ruled/0:0,ruled/1:1,ruled/2:2")
+                .succeeded();
+        node.run("mqtt", "route", "set", "ruled/+", "ruled").succeeded();
+        connect(client("ruled-reader").persistent()).subscribe("ruled/+", 1).disconnect();
+        MqttSocket publisher = connect(client("ruled-writer").persistent());
+
+        for (int number = 0; number < 30; number++) {
+            String topic = "ruled/" + number % 3;
+            if (number < 6) publisher.publish(topic, "" + number, 2, false);
+            else publisher.write(publisher.publishPacket(topic, "" + number, 2, number, Bytes.of()));
+        }
+        for (int number = 6; number < 30; number++) publisher.expect(PUBACK, number);
+
+        Map<String, Object> kafka = Map.of("bootstrap.servers", node.kafkaServer());
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(kafka, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(IntStream.range(0, 3)
+                    .mapToObj(number -> new TopicPartition("ruled", number))
+                    .toList());
+            assertThat(consumer.endOffsets(consumer.assignment()).values()).containsExactly(10L, 10L, 10L);
+            consumer.seekToBeginning(consumer.assignment());
+            assertThat(consumer.poll(WITHIN)).isNotEmpty().allSatisfy(record -> assertThat(record.key())
+                    .isEqualTo("ruled/" + record.partition()));
+        }
+        assertThat(connect(client("ruled-reader").persistent()).payloads(30)).isEqualTo(numbers(30));
+    }
+
+    @Test
     void aMessageOfSeveralMebibytesPassesIfItsTopicAllowsIt() {
         node.run("topic", "create", "images", "--config", "max.message.bytes=5000000")
                 .succeeded();

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -133,6 +134,29 @@ class StompTest {
         assertThat(one.bodies(1)).containsExactly("shop.us.paid");
         assertThat(any.bodies(4)).containsExactly("shop.eu.paid", "shop", "shop.eu.x.paid", "shop.us.paid");
         assertThat(direct.bodies(1)).containsExactly("direct");
+    }
+
+    @Test
+    void aRoutingRuleAppliesToConnectionsThatAlreadyPublish() {
+        String destination = "/exchange/amq.direct/ruled";
+        StompClient client = connect().subscribe(destination);
+        Function<String, String> partitionOf = region ->
+                client.send(destination, "", "region:" + region).message().header("akkord-partition");
+        assertThat(partitionOf.apply("eu")).isEqualTo(partitionOf.apply("us"));
+
+        node.run(
+                        "topic",
+                        "alter",
+                        "amq.direct",
+                        "--config=akkord.routing.by=header:region",
+                        "--config=akkord.routing.values=eu:2,us:0")
+                .succeeded();
+
+        Eventually.holds(
+                "the rule chooses the partitions",
+                WITHIN,
+                () -> partitionOf.apply("eu").equals("2")
+                        && partitionOf.apply("us").equals("0"));
     }
 
     @Test

@@ -15,6 +15,11 @@ public record RoutingSettings(String by, String values) {
 
     public static final RoutingSettings DEFAULT = new RoutingSettings("key", "");
 
+    /** Whether the topic has a rule of its own, even one that equals the default. */
+    public static boolean areSet(Map<String, String> topicConfig) {
+        return topicConfig.containsKey(BY) || topicConfig.containsKey(VALUES);
+    }
+
     public static RoutingSettings of(Map<String, String> topicConfig) {
         String by = topicConfig.get(BY);
         String values = topicConfig.get(VALUES);

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
@@ -114,12 +115,14 @@ final class MessageRouting {
     }
 
     /**
-     * One partition for each node keeps a connection's messages in order across routing keys. This copy does not make a message routed,
-     * since the topic may have no subscriber, and it is left out if the topic does not take a message of this size.
+     * Unless the topic has a routing rule, one partition for each node keeps a connection's messages in order across routing keys. This
+     * copy does not make a message routed, since the topic may have no subscriber, and it is left out if the topic does not take a
+     * message of this size.
      */
     private CompletableFuture<Routed> appendForSubscribers(TopicImage topic, QueueMessage message) {
-        OptionalInt partition =
-                OptionalInt.of(context.nodeId() % topic.partitions().size());
+        OptionalInt partition = RoutingSettings.areSet(topic.config())
+                ? OptionalInt.empty()
+                : OptionalInt.of(context.nodeId() % topic.partitions().size());
         return outcome(topics.append(topic.name(), partition, message))
                 .thenApply(stored -> Routed.UNROUTABLE)
                 .exceptionallyCompose(failure -> CallFailure.of(failure).isTooLarge()

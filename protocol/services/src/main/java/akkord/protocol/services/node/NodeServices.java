@@ -35,6 +35,7 @@ import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.queue.QueueConfig;
@@ -142,6 +143,7 @@ public final class NodeServices {
     private final Logins logins;
     private final GuardedServices guarded;
     private final Clients clients;
+    private final MetadataCache metadata;
     private final HealthService health;
     private final List<WebSocketEndpoint> webSockets = new CopyOnWriteArrayList<>();
     private final MonitorService monitor;
@@ -236,6 +238,7 @@ public final class NodeServices {
         deadLetters = new DeadLetterCopy(letters(system, context, fetch, produce, creation));
         sequencedWrites = new SequencedProduce(produce);
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, context.metadata(), ownClient(), security));
+        metadata = context.metadata();
         delayedRecords = new DelayScan(context.metadata(), fetch);
         guarded = new GuardedServices(all, MethodRights.rows(), guards);
         logins = new Logins(security.listener(), context.metadata(), system.executionContext());
@@ -289,6 +292,10 @@ public final class NodeServices {
     /** Created at the first call. */
     public SharedReader sharedReader() {
         return sharedReader.get();
+    }
+
+    public MetadataCache metadata() {
+        return metadata;
     }
 
     public Clients clients() {

@@ -11,6 +11,7 @@ import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.subscription.SubscriptionContext;
 import akkord.protocol.door.stomp.subscription.Subscriptions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.MessageHeaders;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +26,11 @@ final class Session {
     private final Subscriptions subscriptions;
     private final Transactions transactions;
 
-    Session(SubscriptionContext context, long transactionBytesMax) {
+    Session(SubscriptionContext context, MetadataCache metadata, long transactionBytesMax) {
         this.context = context;
         sender = new Sender(
                 context.declarations(),
+                metadata,
                 NodeMemory.of(context.system()),
                 context.connection().executor());
         subscriptions = new Subscriptions(context);

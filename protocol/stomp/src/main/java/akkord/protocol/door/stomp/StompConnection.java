@@ -214,7 +214,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
                 memory,
                 settings.subscriptions(),
                 this::fail);
-        session = new Session(context, settings.transactionBytesMax());
+        session = new Session(context, services.metadata(), settings.transactionBytesMax());
         decoder.useVersion(version);
         connection.loggedIn();
         channel.write(new FrameEncoder(Version.V1_0, "CONNECTED")

@@ -2,6 +2,7 @@ package akkord.protocol.door.mqtt.cluster;
 
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.PartitionHash;
+import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
@@ -17,6 +18,7 @@ import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.SequencedWrites;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
+import akkord.protocol.services.produce.Routers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +35,8 @@ public final class MessageLog {
     private final TopicConfigs configs;
     private final Supplier<Routes> routes;
     private final WillRights wills;
+    /** Every message has a key, so the location of leaders plays no part. */
+    private final Routers routers = new Routers(partition -> false);
 
     MessageLog(
             Writers writers,
@@ -49,16 +53,19 @@ public final class MessageLog {
         this.wills = wills;
     }
 
-    /** The client id chooses the partition, so that a publisher's messages keep their order across its MQTT topics. */
+    /**
+     * The topic's routing rule chooses the partition. Without a rule the client id does, so that all readers get a publisher's messages
+     * in order.
+     */
     public TopicPartition partitionOf(Message message) {
         String topic = routes.get().topicOf(message.topic());
         TopicImage image = metadata.image().topics().get(topic);
-        int partitions = image == null ? 1 : image.partitions().size();
+        if (image == null || image.partitions().size() == 1) return new TopicPartition(topic, 0);
+        if (RoutingSettings.areSet(image.config()))
+            return new TopicPartition(topic, routers.of(image).applyAsInt(MessageRecords.record(message)));
+        byte[] clientId = message.publisher().getBytes(StandardCharsets.UTF_8);
         return new TopicPartition(
-                topic,
-                partitions == 1
-                        ? 0
-                        : PartitionHash.partition(message.publisher().getBytes(StandardCharsets.UTF_8), partitions));
+                topic, PartitionHash.partition(clientId, image.partitions().size()));
     }
 
     /** Finds a message that is too large before it is retained, or makes a batch of other clients' messages fail. */

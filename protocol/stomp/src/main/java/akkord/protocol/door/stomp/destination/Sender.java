@@ -5,6 +5,7 @@ import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.exchange.Routed;
@@ -25,10 +26,10 @@ public final class Sender {
     private final TopicSender topics;
     private final DefaultHost host;
 
-    public Sender(Declarations declarations, MemoryBudget memory, Executor eventLoop) {
+    public Sender(Declarations declarations, MetadataCache metadata, MemoryBudget memory, Executor eventLoop) {
         host = declarations.host();
         queues = new QueueSender(declarations, eventLoop);
-        topics = new TopicSender(declarations, memory, eventLoop);
+        topics = new TopicSender(declarations, metadata, memory, eventLoop);
     }
 
     /** Throws if the destination or a header is malformed, so that a transaction fails before it has stored anything. */

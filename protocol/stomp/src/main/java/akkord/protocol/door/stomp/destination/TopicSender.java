@@ -2,10 +2,13 @@ package akkord.protocol.door.stomp.destination;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.PostedRecord;
 import akkord.protocol.services.client.Publisher;
 import akkord.protocol.services.client.Receipt;
@@ -52,10 +55,11 @@ final class TopicSender {
     }
 
     private final Declarations declarations;
+    private final MetadataCache metadata;
     private final MemoryBudget memory;
     private final Executor eventLoop;
     private final Publisher publisher;
-    /** For routed destinations. One partition for each connection keeps its messages in order across routing keys. */
+    /** For routed destinations without a routing rule. One partition keeps the connection's messages in order across keys. */
     private final Map<String, Integer> partitions = new HashMap<>(2);
 
     private final Queue<Batch> sealed = new ArrayDeque<>(2);
@@ -64,8 +68,9 @@ final class TopicSender {
     private boolean isPreparing;
     private int inFlight;
 
-    TopicSender(Declarations declarations, MemoryBudget memory, Executor eventLoop) {
+    TopicSender(Declarations declarations, MetadataCache metadata, MemoryBudget memory, Executor eventLoop) {
         this.declarations = declarations;
+        this.metadata = metadata;
         this.memory = memory;
         this.eventLoop = eventLoop;
         publisher = declarations.client().publisher();
@@ -150,9 +155,16 @@ final class TopicSender {
 
     private List<PostedRecord> placed(Batch batch) {
         Integer partition = partitions.get(batch.destination.topic());
-        if (partition == null || batch.destination instanceof Destination.Log) return batch.records;
+        if (partition == null
+                || batch.destination instanceof Destination.Log
+                || hasRoutingRule(batch.destination.topic())) return batch.records;
         return batch.records.stream()
                 .map(posted -> new PostedRecord(OptionalInt.of(partition), posted.record()))
                 .toList();
+    }
+
+    private boolean hasRoutingRule(String topic) {
+        TopicImage image = metadata.image().topics().get(topic);
+        return image != null && RoutingSettings.areSet(image.config());
     }
 }
