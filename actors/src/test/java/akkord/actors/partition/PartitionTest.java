@@ -246,7 +246,9 @@ class PartitionTest {
         CompletableFuture<Boolean> again = node.awaitRecords(1, 0, 2);
         node.assign(image(OTHER_NODE, 3, 3), Map.of());
         await(again);
-        await(node.awaitRecords(1, 0, 3));
+        CompletableFuture<Boolean> atFollower = node.awaitRecords(1, 0, 3);
+        node.assign(image(OTHER_NODE, 4, 4), Map.of());
+        await(atFollower);
     }
 
     @ParameterizedTest

@@ -28,6 +28,10 @@ class VoteNotWrittenTest {
                     .map(cluster::node)
                     .toList();
             for (JournalCluster.Node node : others) {
+                // Only opening the journal again removes the obstacle, and only a candidate does that. A voter that is
+                // behind is none.
+                JournalCluster.await(
+                        "the entry at every voter", () -> !node.local("a").isEmpty());
                 Path vote = BareJournal.files(folder.resolve("" + node.id()), "raft-meta")
                         .get(0);
                 // in the place where the next vote would be written first

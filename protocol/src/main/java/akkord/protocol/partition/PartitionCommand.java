@@ -124,7 +124,7 @@ public sealed interface PartitionCommand extends PartitionMessage {
 
     /**
      * Notifies {@code fetch} when the high watermark has passed {@code seenHighWatermark}; at once if it already has,
-     * or if the replica no longer leads in {@code leaderEpoch}.
+     * or if the replica no longer serves in {@code leaderEpoch}.
      */
     record AwaitRecords(PendingFetch fetch, long seenHighWatermark, int leaderEpoch) implements PartitionCommand {}
 
