@@ -239,7 +239,14 @@ class QueueAdminTest {
 
         assertThat(await(orphan.cancelled).isRetriable()).isTrue();
         assertThat(new Inbox(staying, "stays", 1).take().redelivered()).isTrue();
-        await(staying.declare("leaves", temporary));
+        // The declaration fails as retriable until node 1's metadata shows that node 2 has left.
+        Eventually.holds(
+                "the name of the stopped node's queue is free",
+                AT_MOST,
+                () -> await(staying.declare("leaves", temporary).handle((queue, failure) -> {
+                    if (failure != null && !CallFailure.of(failure).isRetriable()) throw CallFailure.of(failure);
+                    return failure == null;
+                })));
     }
 
     private static final class Inbox implements DeliveryListener {

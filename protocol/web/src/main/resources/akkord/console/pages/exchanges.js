@@ -12,7 +12,7 @@ const TYPES = ['direct', 'fanout', 'topic', 'headers'];
 const KINDS = ['queue', 'exchange', 'topic'];
 
 const isPredeclared = ({ name }) => name === '' || name.startsWith('amq.');
-const options = (values) => values.map((value) => html`<option>${value}</option>`);
+const options = (values) => values.map((value) => html`<option value=${value}>${value}</option>`);
 const mono = (text) => html`<bdi class="mono">${text}</bdi>`;
 
 /** The name under which the page of queues lists a queue of a virtual host. */
