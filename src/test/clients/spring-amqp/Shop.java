@@ -45,6 +45,8 @@ public class Shop {
             exercise(template, "after");
             expect("kept", template.receiveAndConvert("archive"));
         }
+        // Idle threads of the libraries would keep the JVM for another minute.
+        System.exit(0);
     }
 
     /** An event is lost until the anonymous queue is bound again, so it is repeated. */
