@@ -339,6 +339,7 @@ class AmqpTest {
         expected.put(own -> own.queueDeclare("amq.mine", true, false, false, null), "403");
         expected.put(own -> own.exchangeDeclare("x", "unknown"), "406");
         expected.put(own -> own.queueBind(name, "", "key"), "403");
+        expected.put(own -> own.queueDeclare(name, true, true, false, null), "405");
         expected.put(own -> own.queueDeclarePassive(foreign), "405");
         expected.put(own -> consume(own, foreign, true), "405");
         expected.put(own -> own.basicAck(7, false), "406 PRECONDITION_FAILED - unknown delivery tag 7");

@@ -3,12 +3,14 @@ package akkord.protocol.door.amqp.v091.channel;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.ACCESS_REFUSED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_FOUND;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.PRECONDITION_FAILED;
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.RESOURCE_LOCKED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.door.amqp.v091.frame.AmqpException;
 import akkord.protocol.door.amqp.v091.frame.Method;
 import akkord.protocol.door.amqp.v091.frame.MethodId;
+import akkord.protocol.door.amqp.v091.frame.ReplyCode;
 import akkord.protocol.exchange.Binding;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
@@ -125,10 +127,22 @@ final class Topology {
         if (request.queue().startsWith(RESERVED_PREFIX))
             throw ACCESS_REFUSED.because(
                     "the queue's name '" + request.queue() + "' has the reserved prefix '" + RESERVED_PREFIX + "'");
-        return queues.declare(
+        CompletionStage<QueueInfo> declared = queues.declare(
                 request.queue(),
                 QueueArguments.options(
                         request.durable(), request.exclusive(), request.autoDelete(), request.arguments()));
+        if (!request.exclusive() || request.queue().isEmpty()) return declared;
+        return declared.exceptionallyCompose(failure -> refuseExclusive(request.queue(), failure));
+    }
+
+    /** RabbitMQ answers 405, not 406, if the queue exists and is shared. */
+    private CompletionStage<QueueInfo> refuseExclusive(String name, Throwable failure) {
+        AmqpException error = Failures.of(failure);
+        if (error.code() != ReplyCode.PRECONDITION_FAILED) throw error;
+        return queues.find(name).thenApply(found -> {
+            if (found.isEmpty() || found.get().options().kind() == QueueOptions.Kind.EXCLUSIVE) throw error;
+            throw RESOURCE_LOCKED.because("the queue '" + name + "' exists, and is not exclusive");
+        });
     }
 
     /** Declaring the queue as it is checks the owner of an exclusive queue, and restarts the time of {@code x-expires}. */
