@@ -13,6 +13,7 @@ start_amqp_akkord() { # nodes; sets BROKERS
   read -ra ports <<<"0 $(free_ports "$1")"
   for ((node = 1; node <= $1; node++)); do join+="${join:+,}127.0.0.1:${ports[node]}"; done
   for ((node = 1; node <= $1; node++)); do
+    : >"$WORK/amqp-$node.log"
     AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} -Dbroker.default.replication.factor=$copies -Dbroker.min.insync.replicas=$((copies / 2 + 1))" \
       "$HOME_OF_AKKORD/bin/akkord" start --node-id "$node" --data "$WORK/data/$node" --host 127.0.0.1 --join "$join" \
       --cluster-port "${ports[node]}" --grpc-port "$(free_ports 1)" --kafka-port "$(free_ports 1)" --amqp-port "${AMQP_PORTS[node]}" \
@@ -82,14 +83,15 @@ amqp_case() { # akkord|rabbitmq, nodes
   perf_test "$AMQP_MESSAGES" >>"$WORK/amqp-$1-$2-rate"
   awk -v before="$before" -v after="$(brokers_cpu_seconds)" -v n="$AMQP_MESSAGES" \
     'BEGIN { printf "%.1f\n", (after - before) * 1e6 / n }' >>"$WORK/amqp-$1-$2-cpu"
-  amqp_client "$BENCH/amqp/ReplyQueue.java" "${AMQP_URIS%%,*}" "${AMQP_URIS##*,}" "$AMQP_REQUESTS" >>"$WORK/amqp-$1-$2-request"
+  amqp_client "$BENCH/amqp/ReplyQueue.java" "${AMQP_URIS%%,*}" "${AMQP_URIS##*,}" "$AMQP_REQUESTS" |
+    tail -1 >>"$WORK/amqp-$1-$2-request"
   for pid in "${BROKERS[@]}"; do end 9 "$pid"; done
   if [ "$1" = rabbitmq ]; then end 9 "$PORT_MAPPER"; fi
   rm -rf "$WORK/data"
 }
 
 amqp() {
-  local round nodes broker brokers="akkord${RABBITMQ:+ rabbitmq}"
+  local round nodes broker brokers="${AMQP_BROKERS:-akkord${RABBITMQ:+ rabbitmq}}"
   compgen -G "$BENCH/target/amqp-lib/perf-test-*.jar" >/dev/null || "$MVN" -q -B -ntp -f "$BENCH/amqp/pom.xml" package
   for nodes in $AMQP_NODES; do
     for ((round = 1; round <= ROUNDS; round++)); do
