@@ -9,7 +9,6 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import jakarta.jms.TransactionRolledBackException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,9 +127,11 @@ final class JmsLoad implements AutoCloseable {
             while (isRunning && broken.isEmpty()) {
                 try {
                     step.run();
-                } catch (TransactionRolledBackException afterFailover) {
-                    continue;
-                } catch (JMSException | RuntimeException unexpected) {
+                } catch (JMSException interrupted) {
+                    // A failover may fail a call. If the error stays, the load makes no progress.
+                    if (isRunning) System.out.println("a JMS call has failed: " + interrupted);
+                    Pause.of(Duration.ofMillis(300));
+                } catch (RuntimeException unexpected) {
                     if (isRunning) broken.add(unexpected.toString());
                 }
             }
