@@ -230,6 +230,18 @@ class JmsTest {
     }
 
     @Test
+    void aVirtualHostHasItsOwnQueues() throws JMSException {
+        assertThatThrownBy(() -> connect("amqp.vhost=vhost:shop")).hasMessageContaining("amqp:not-found");
+        assertThat(node.run("exchange", "vhost", "create", "shop").exitCode()).isZero();
+        Session shop = connect("amqp.vhost=vhost:shop").createSession();
+
+        send(shop, queue, "in the shop");
+
+        assertThat(available(session.createConsumer(queue))).isEmpty();
+        assertThat(available(shop.createConsumer(queue))).containsExactly("in the shop");
+    }
+
+    @Test
     void aBrowserSeesTheMessagesAndLeavesThem() throws JMSException {
         send(session, queue, "a", "b", "c");
 
