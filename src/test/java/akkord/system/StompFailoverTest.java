@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.system.stomp.StompClient;
 import akkord.system.stomp.StompClient.Received;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ class StompFailoverTest {
             try (StompClient waiting = early) {
                 waiting.write(StompClient.frame("SEND", "second", "destination:" + FANOUT, "receipt:thawed"));
                 RunningCluster.signal(cluster.node(2), "CONT");
-                isSecondConfirmed = waiting.read().command().equals("RECEIPT");
+                isSecondConfirmed = isConfirmed(waiting);
             }
 
             awaitSpare(cluster, 1);
@@ -123,6 +124,15 @@ class StompFailoverTest {
                         .equals("RECEIPT");
             }
         });
+    }
+
+    /** A node that was frozen for long is removed from the cluster, and closes its connections when it restarts. */
+    private static boolean isConfirmed(StompClient sender) {
+        try {
+            return sender.read().command().equals("RECEIPT");
+        } catch (UncheckedIOException closed) {
+            return false;
+        }
     }
 
     /** The bodies before "last". */
