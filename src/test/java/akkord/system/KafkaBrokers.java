@@ -69,7 +69,7 @@ final class KafkaBrokers implements AutoCloseable {
                 "transaction.state.log.min.isr=" + (count / 2 + 1),
                 "group.initial.rebalance.delay.ms=0",
                 "broker.heartbeat.interval.ms=1000",
-                "broker.session.timeout.ms=5000",
+                "broker.session.timeout.ms=9000",
                 "log.cleaner.backoff.ms=500",
                 "log.cleaner.dedupe.buffer.size=4194304");
     }
@@ -109,7 +109,7 @@ final class KafkaBrokers implements AutoCloseable {
         running.put(id, java(id, "kafka.Kafka", properties(id).toString()));
     }
 
-    void awaitReady() {
+    KafkaBrokers awaitReady() {
         for (int id : running.keySet())
             Eventually.holds("Apache Kafka to listen; see " + log(id), MirroredCluster.WITHIN, () -> {
                 if (!running.get(id).isAlive())
@@ -120,6 +120,7 @@ final class KafkaBrokers implements AutoCloseable {
                     return false;
                 }
             });
+        return this;
     }
 
     void kill9(int id) {
