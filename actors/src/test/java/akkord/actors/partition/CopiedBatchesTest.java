@@ -24,6 +24,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,6 +135,42 @@ class CopiedBatchesTest {
                     .map(AbortedTransaction::firstOffset)
                     .containsExactly(1L, 4L);
         }
+    }
+
+    @Test
+    void aMarkerThatKafkasCleanerHasRewrittenStillAbortsItsTransaction() throws IOException {
+        try (PartitionFixture node = new PartitionFixture(data, Durability.PAGE_CACHE).leading()) {
+            ByteBuffer abort = withDeleteHorizon(marker(1, 1, false));
+            appended(copy(node, 1, 0, 0, 0, inTransaction(0, 1), abort, inTransaction(2, 1), marker(3, 1, true)));
+
+            assertThat(node.view().log().abortedTransactions(0, 4))
+                    .map(AbortedTransaction::firstOffset)
+                    .containsExactly(0L);
+        }
+    }
+
+    /** As Kafka's cleaner rewrites a marker once it has removed the records of its transaction. */
+    private static ByteBuffer withDeleteHorizon(ByteBuffer marker) {
+        MemoryRecords.RecordFilter cleaner = new MemoryRecords.RecordFilter(1_000, 86_400_000) {
+            @Override
+            protected BatchRetentionResult checkBatchRetention(
+                    org.apache.kafka.common.record.internal.RecordBatch batch) {
+                return new BatchRetentionResult(BatchRetention.DELETE_EMPTY, true);
+            }
+
+            @Override
+            protected boolean shouldRetainRecord(
+                    org.apache.kafka.common.record.internal.RecordBatch batch,
+                    org.apache.kafka.common.record.internal.Record record) {
+                return true;
+            }
+        };
+        ByteBuffer cleaned = MemoryRecords.readableRecords(marker)
+                .filterTo(cleaner, ByteBuffer.allocate(256), BufferSupplier.NO_CACHING, 256)
+                .outputBuffer()
+                .flip();
+        assertThat(RecordBatch.hasDeleteHorizon(cleaned, 0)).isTrue();
+        return cleaned;
     }
 
     @Test

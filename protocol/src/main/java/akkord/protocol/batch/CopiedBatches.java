@@ -69,6 +69,37 @@ public final class CopiedBatches {
                 batch, at, producerId(id), RecordBatch.producerEpoch(batch, at), RecordBatch.baseSequence(batch, at));
     }
 
+    /**
+     * Whether the whole batch is a transaction's marker. Unlike {@link MarkerBatch#is}, it also knows one that Kafka's cleaner has
+     * given a delete horizon, which makes the record's timestamp delta longer.
+     */
+    public static boolean isMarker(ByteBuffer batch, int at) {
+        int type = controlType(batch, at);
+        return type == MarkerBatch.ABORT || type == MarkerBatch.COMMIT;
+    }
+
+    /** Whether the whole batch is a marker that commits. */
+    public static boolean commits(ByteBuffer batch, int at) {
+        return controlType(batch, at) == MarkerBatch.COMMIT;
+    }
+
+    /** The type in the key of a control record; -1 if the batch has none. */
+    private static int controlType(ByteBuffer batch, int at) {
+        if (!RecordBatch.isControl(batch, at)) return -1;
+        int end = at + RecordBatch.sizeInBytes(batch, at);
+        int attributes = afterVarint(batch, at + RecordBatch.HEADER_BYTES, end);
+        int offsetDelta = afterVarint(batch, attributes + 1, end);
+        int key = afterVarint(batch, afterVarint(batch, offsetDelta, end), end);
+        // The key is a version and a type.
+        return end - key < 2 * Short.BYTES ? -1 : batch.getShort(key + Short.BYTES);
+    }
+
+    private static int afterVarint(ByteBuffer batch, int at, int end) {
+        int last = at;
+        while (last < end && batch.get(last) < 0) last++;
+        return last + 1;
+    }
+
     /** A batch without records, producer or timestamp that spans {@code offsets} offsets from {@code baseOffset} on. */
     public static ByteBuffer filler(long baseOffset, int offsets) {
         ByteBuffer batch = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);

@@ -29,8 +29,8 @@ public final class MarkerBatch {
 
     private static final int KEY_BYTES = 4;
     private static final int VALUE_BYTES = 6;
-    private static final short ABORT = 0;
-    private static final short COMMIT = 1;
+    static final short ABORT = 0;
+    static final short COMMIT = 1;
     private static final short TRANSACTIONAL_CONTROL = 0x30;
 
     private MarkerBatch() {}

@@ -89,7 +89,9 @@ final class RestoredBatches {
         if (all == null || all.hasRemaining()) throw wrongSize();
         check(all.flip());
         TopicImage topic = restoredTopic();
-        if (topic.isReadOnly()) throw new RefusedException(ErrorCode.POLICY_VIOLATION, "topic " + topic.name() + " is mirrored, and takes no other records");
+        if (topic.isReadOnly())
+            throw new RefusedException(
+                    ErrorCode.POLICY_VIOLATION, "topic " + topic.name() + " is mirrored, and takes no other records");
         TopicPartition name = new TopicPartition(topic.name(), request.getPartition());
         NodeImage leader = request.getOnlyHere() ? null : context.leaders().elsewhere(name);
         if (leader != null) return forward(leader, UnsafeByteOperations.unsafeWrap(all));
