@@ -139,8 +139,13 @@ final class MirrorHandlers {
                 throw refuse(
                         ErrorCode.POLICY_VIOLATION,
                         "topic " + topic.name() + " belongs to a mirror, a queue or the cluster itself");
-            for (int number = 0; number < topic.partitions().size(); number++) renew(topic, number);
-            return MirroredTopic.begin(mirror, adopt.sourceId(), adopt.nowMillis());
+            Set<Integer> all = new HashSet<>();
+            for (int number = 0; number < topic.partitions().size(); number++) {
+                renew(topic, number);
+                all.add(number);
+            }
+            return MirroredTopic.begin(mirror, adopt.sourceId(), adopt.nowMillis())
+                    .withUnconfirmed(all);
         }
 
         private MirroredTopic next(TopicImage topic, MirroredTopic before, MirrorStep step) {
@@ -150,20 +155,22 @@ final class MirrorHandlers {
             if (step instanceof MirrorStep.Seal) return before.withPhase(Phase.PROMOTING);
             Map<Integer, MirroredTopic.Stop> stopped = new HashMap<>(before.stopped());
             Set<Integer> discarding = new HashSet<>(before.discarding());
+            Set<Integer> unconfirmed = new HashSet<>(before.unconfirmed());
             if (step instanceof MirrorStep.StopPartition stop) {
                 if (!isInEpoch(topic, stop.partition(), stop.leaderEpoch())) return before;
                 stopped.putIfAbsent(stop.partition(), stop.stop());
                 discarding.remove(stop.partition());
             } else if (step instanceof MirrorStep.Realigned done) {
-                if (isInEpoch(topic, done.partition(), done.leaderEpoch()) && discarding.remove(done.partition()))
-                    renew(topic, done.partition());
+                if (!isInEpoch(topic, done.partition(), done.leaderEpoch())) return before;
+                boolean wasDiscarding = discarding.remove(done.partition());
+                if (unconfirmed.remove(done.partition()) || wasDiscarding) renew(topic, done.partition());
             } else {
                 // In a new epoch the leader forgets that it has stopped, and its late report is ignored.
                 stopped.keySet().forEach(number -> renew(topic, number));
                 if (step instanceof MirrorStep.Discard) discarding.addAll(stopped.keySet());
                 stopped.clear();
             }
-            return before.withPartitions(stopped, discarding);
+            return before.withPartitions(stopped, discarding).withUnconfirmed(unconfirmed);
         }
 
         private boolean isInEpoch(TopicImage topic, int number, int leaderEpoch) {

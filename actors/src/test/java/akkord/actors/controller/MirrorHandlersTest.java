@@ -78,6 +78,19 @@ class MirrorHandlersTest {
     }
 
     @Test
+    void thePartitionsOfATopicThatIsTakenOverAreUnconfirmedUntilTheyAgreeWithTheSource() {
+        assertThat(take(new MirrorStep.Seal(orders), new MirrorStep.Release(orders))
+                        .unconfirmed())
+                .isEmpty();
+        assertThat(take(new MirrorStep.Adopt(orders, TopicId.random(), 9)).unconfirmed())
+                .containsExactlyInAnyOrder(0, 1);
+
+        assertThat(take(new MirrorStep.Realigned(orders, 0, 0), new MirrorStep.Realigned(orders, 1, 1))
+                        .unconfirmed())
+                .containsExactly(0);
+    }
+
+    @Test
     void aTopicIsReleasedOnlyAfterItWasSealed() {
         assertThat(take(new MirrorStep.Release(orders)).phase()).isEqualTo(Phase.MIRRORING);
         assertThat(take(new MirrorStep.Seal(orders)).phase()).isEqualTo(Phase.PROMOTING);

@@ -32,7 +32,7 @@ public sealed interface MirrorStep {
     /** Like {@link Retry}, and they may discard the records in which they differ. */
     record Discard(TopicId topic) implements MirrorStep {}
 
-    /** A discarding partition agrees with the source. It gets a new leader epoch, since its leader may have truncated the log. */
+    /** A discarding or unconfirmed partition agrees with the source. It gets a new leader epoch, since its log may have been truncated. */
     record Realigned(TopicId topic, int partition, int leaderEpoch) implements MirrorStep {}
 
     /** Begins the promotion. */

@@ -22,7 +22,11 @@ public final class ImageBytes {
         }
         MirroredTopic mirror = topic.mirror();
         if (mirror != null)
-            bytes += 400 + 50L * (mirror.stopped().size() + mirror.discarding().size());
+            bytes += 400
+                    + 50L
+                            * (mirror.stopped().size()
+                                    + mirror.discarding().size()
+                                    + mirror.unconfirmed().size());
         for (PartitionImage partition : topic.partitions()) bytes += of(partition);
         return bytes;
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMillis when the mirror created the topic, or took it over
  * @param stopped the partitions that copy nothing until an operator resumes them
  * @param discarding the partitions that may once discard the records in which they differ from the source
+ * @param unconfirmed the partitions that were taken over with their records, and have not been found to agree with the source yet
  */
 public record MirroredTopic(
         String mirror,
@@ -21,7 +22,8 @@ public record MirroredTopic(
         long sinceMillis,
         Phase phase,
         Map<Integer, Stop> stopped,
-        Set<Integer> discarding) {
+        Set<Integer> discarding,
+        Set<Integer> unconfirmed) {
 
     /** The sender in the {@link akkord.protocol.domain.RequestNumber} of the offsets that mirrors commit for groups. */
     public static final long OFFSET_SENDER = 0x4d49_5252_4f52L;
@@ -48,6 +50,10 @@ public record MirroredTopic(
                 case DIVERGED ->
                     "diverged: the records here from offset " + offset
                             + " on are not the source's; `akkord mirror resume --discard` replaces them";
+                case UNCONFIRMED ->
+                    "unconfirmed: the source has no record at offset " + offset
+                            + " to compare, so the records here may not be its own;"
+                            + " `akkord mirror resume --discard` copies the partition anew";
                 case OVERTAKEN ->
                     "overtaken: the source has deleted the records from offset " + offset
                             + " on before they were copied; `akkord mirror resume --discard` continues at its first record";
@@ -68,6 +74,7 @@ public record MirroredTopic(
 
     public enum Cause {
         DIVERGED,
+        UNCONFIRMED,
         OVERTAKEN,
         MARKER_LOST,
         RECREATED,
@@ -78,18 +85,23 @@ public record MirroredTopic(
     public MirroredTopic {
         stopped = Map.copyOf(stopped);
         discarding = Set.copyOf(discarding);
+        unconfirmed = Set.copyOf(unconfirmed);
     }
 
     public static MirroredTopic begin(String mirror, TopicId sourceId, long nowMillis) {
-        return new MirroredTopic(mirror, sourceId, nowMillis, Phase.MIRRORING, Map.of(), Set.of());
+        return new MirroredTopic(mirror, sourceId, nowMillis, Phase.MIRRORING, Map.of(), Set.of(), Set.of());
     }
 
     public MirroredTopic withPhase(Phase next) {
-        return new MirroredTopic(mirror, sourceId, sinceMillis, next, Map.of(), Set.of());
+        return new MirroredTopic(mirror, sourceId, sinceMillis, next, Map.of(), Set.of(), Set.of());
     }
 
     public MirroredTopic withPartitions(Map<Integer, Stop> newStopped, Set<Integer> newDiscarding) {
-        return new MirroredTopic(mirror, sourceId, sinceMillis, phase, newStopped, newDiscarding);
+        return new MirroredTopic(mirror, sourceId, sinceMillis, phase, newStopped, newDiscarding, unconfirmed);
+    }
+
+    public MirroredTopic withUnconfirmed(Set<Integer> partitions) {
+        return new MirroredTopic(mirror, sourceId, sinceMillis, phase, stopped, discarding, partitions);
     }
 
     /** Why a producer may not write to the partition, by the settings of its assignment; null if it may. */

@@ -206,7 +206,8 @@ final class MirrorFetcher implements Runnable {
                         policy.compacts(),
                         policy.deletes() || !policy.compacts(),
                         mirror.skipsLostRecords(),
-                        mirrored.discarding().contains(number)));
+                        mirrored.discarding().contains(number),
+                        policy.compacts() && mirrored.unconfirmed().contains(number)));
     }
 
     private @Nullable PartitionFeed feed(TopicPartition partition, PartitionFeed.Assignment assignment) {

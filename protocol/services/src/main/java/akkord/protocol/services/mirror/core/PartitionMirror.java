@@ -41,8 +41,10 @@ public final class PartitionMirror {
     /**
      * @param deletes whether records can be deleted from the log's start
      * @param mayDiscard whether an operator has allowed, once, to discard records that differ or to skip those that are lost
+     * @param mustMatch whether the log was not written by this mirror, so that it counts as the source's only if its last batch is found there
      */
-    public record Terms(boolean compacted, boolean deletes, boolean skipsLostRecords, boolean mayDiscard) {}
+    public record Terms(
+            boolean compacted, boolean deletes, boolean skipsLostRecords, boolean mayDiscard, boolean mustMatch) {}
 
     /**
      * @param unacknowledgedBytesMax no fetch is sent while more waits for the followers
@@ -195,7 +197,7 @@ public final class PartitionMirror {
     }
 
     private void copy(List<MirrorEffect> effects) {
-        if (terms.mayDiscard()) realigned(effects);
+        if (terms.mayDiscard() || terms.mustMatch()) realigned(effects);
         else {
             state = State.COPYING;
             fetchOffset = Math.max(position, sourceStart);
@@ -223,7 +225,9 @@ public final class PartitionMirror {
                 .compare(own, theirs, fetchOffset, end);
         if (state == State.COMPARING) {
             if (rules.hasDiverged(comparison)) search(fetchOffset, effects);
-            else copy(effects);
+            else if (comparison.matches() || !terms.mustMatch()) copy(effects);
+            else if (terms.mayDiscard()) search(fetchOffset, effects);
+            else stop(Cause.UNCONFIRMED, fetchOffset, effects);
             return;
         }
         if (comparison.matches()) {

@@ -37,7 +37,7 @@ class PartitionMirrorTest {
         ByteBuffer batch = TestBatches.of(0, 1, "a", "b", "c");
         PartitionMirror mirror = new PartitionMirror(
                 new Log(batch, 3, lastStableOffset),
-                new PartitionMirror.Terms(true, false, false, false),
+                new PartitionMirror.Terms(true, false, false, false, false),
                 new PartitionMirror.Limits(1 << 20, 8, 0, 1 << 20));
         mirror.onRange(0, 3, 0);
         mirror.onRead(0, new SourceRead(TestBatches.of(0, 1, "a", null, "c"), 0, 3, 3), 0);
@@ -55,6 +55,23 @@ class PartitionMirrorTest {
         assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 1), 0)).isEmpty();
         assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 3), 0)).isEmpty();
         assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 3), 0)).containsExactly(stop(Cause.MARKER_LOST, 1));
+    }
+
+    /** The effects of comparing a compacted log that was taken over, and has one record, with the source's batch. */
+    private static List<MirrorEffect> takenOver(boolean mayDiscard, ByteBuffer atSource) throws IOException {
+        PartitionMirror mirror = new PartitionMirror(
+                new Log(TestBatches.of(0, 1, "a"), 1, 1),
+                new PartitionMirror.Terms(true, false, false, mayDiscard, true),
+                new PartitionMirror.Limits(1 << 20, 8, 0, 1 << 20));
+        mirror.onRange(0, 9, 0);
+        return mirror.onRead(0, new SourceRead(atSource, 0, 9, 9), 0);
+    }
+
+    @Test
+    void aCompactedLogThatWasTakenOverContinuesOnlyIfTheSourceHasItsLastBatch() throws IOException {
+        assertThat(takenOver(false, TestBatches.of(0, 1, "a"))).containsExactly(new MirrorEffect.Realigned());
+        assertThat(takenOver(false, TestBatches.of(8, 1, "z"))).containsExactly(stop(Cause.UNCONFIRMED, 0));
+        assertThat(takenOver(true, TestBatches.of(8, 1, "z"))).containsExactly(new MirrorEffect.Truncate(0));
     }
 
     @Test

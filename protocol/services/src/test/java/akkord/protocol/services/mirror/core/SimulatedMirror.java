@@ -145,7 +145,7 @@ final class SimulatedMirror implements MirroredLog {
     private void newLeader() {
         mailbox.clear();
         core = new PartitionMirror(
-                this, new PartitionMirror.Terms(compacted, !compacted, skipsLost, mayDiscard), LIMITS, rules);
+                this, new PartitionMirror.Terms(compacted, !compacted, skipsLost, mayDiscard, false), LIMITS, rules);
     }
 
     private void discard() {
