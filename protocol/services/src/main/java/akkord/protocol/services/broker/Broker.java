@@ -49,6 +49,9 @@ public final class Broker implements ExchangeAccess {
     /** The removals of bindings that this node's deleted queues have started. */
     private final Set<CompletableFuture<?>> removals = ConcurrentHashMap.newKeySet();
 
+    /** For dead letters and the records of bound topics. */
+    private final CopyPacer pacer;
+
     private volatile boolean isStopping;
 
     public Broker(BrokerContext context) {
@@ -57,6 +60,7 @@ public final class Broker implements ExchangeAccess {
         topology = new TopologyCopy(context, settings, this::afterRenewal);
         queues = context.queues().get();
         routing = new MessageRouting(context, topology, queues);
+        pacer = new CopyPacer(context.memory());
         connections = new OpenConnections(context, settings);
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(context.system());
         shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "topic forwarders", () -> {
@@ -102,11 +106,13 @@ public final class Broker implements ExchangeAccess {
      */
     CompletionStage<Routed> forward(
             String host, String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
-        return topology.whenCurrent(() -> {
-            List<CompletableFuture<Routed>> copies = routing.store(host, exchange, message, moreKeys, skips);
-            if (copies.size() > 1) copies.replaceAll(copy -> copy.exceptionallyCompose(this::droppedUnlessRetriable));
-            return MessageRouting.all(copies);
-        });
+        return topology.whenCurrent(
+                        () -> pacer.add(message, () -> routing.route(host, exchange, message, moreKeys, skips)))
+                .thenCompose(copies -> {
+                    if (copies.size() > 1)
+                        copies.replaceAll(copy -> copy.exceptionallyCompose(this::droppedUnlessRetriable));
+                    return MessageRouting.all(copies);
+                });
     }
 
     @Override

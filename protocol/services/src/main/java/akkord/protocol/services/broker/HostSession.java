@@ -25,6 +25,7 @@ import akkord.protocol.services.queue.temporary.CombinedQueues;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /** One connection's access to a virtual host. Any thread. */
 final class HostSession implements VirtualHost {
@@ -35,6 +36,7 @@ final class HostSession implements VirtualHost {
     private final QueueGuard guard;
     private final HostQueues queues;
     private final HostExchanges exchanges;
+    private final CopyPacer pacer;
     private final long openedMillis = System.currentTimeMillis();
     private final LongAdder published = new LongAdder();
 
@@ -52,6 +54,7 @@ final class HostSession implements VirtualHost {
         queues = new HostQueues(
                 broker, host, new GuardedQueues(unguarded, unguarded::generateName, login, broker.context.guards()));
         exchanges = new HostExchanges(broker, host, guard, unguarded);
+        pacer = new CopyPacer(broker.context.memory());
         buffered = broker.context.memory().open(Pool.RECEIVING, () -> connection.forceClose(MemoryAccount.EXHAUSTED));
     }
 
@@ -76,7 +79,7 @@ final class HostSession implements VirtualHost {
             check(exchange, message, moreKeys);
             published.increment();
             CompletionStage<Void> allowed = guard.use(QuotaKind.PRODUCER_BYTE_RATE, message::sizeInBytes);
-            return MessageRouting.all(broker.routing.store(host, exchange, message, moreKeys, to -> false))
+            return store(exchange, message, moreKeys, to -> false)
                     .thenCombine(allowed, (routed, paused) -> counted(routed));
         });
     }
@@ -86,8 +89,7 @@ final class HostSession implements VirtualHost {
         return broker.topology.whenCurrent(() -> {
             check(exchange, message, List.of());
             published.increment();
-            return MessageRouting.all(
-                    broker.routing.store(host, exchange, message, List.of(), Endpoint.topic(exchange)::equals));
+            return store(exchange, message, List.of(), Endpoint.topic(exchange)::equals);
         });
     }
 
@@ -144,6 +146,12 @@ final class HostSession implements VirtualHost {
         isBlocked = !reason.isEmpty();
         if (isBlocked) connection.blocked(reason);
         else connection.unblocked();
+    }
+
+    private CompletionStage<Routed> store(
+            String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
+        return pacer.add(message, () -> broker.routing.route(host, exchange, message, moreKeys, skips))
+                .thenCompose(MessageRouting::all);
     }
 
     private Routed counted(Routed routed) {

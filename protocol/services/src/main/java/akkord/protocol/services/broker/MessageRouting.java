@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Routes messages and stores their copies. It checks no rights. Call it within {@link TopologyCopy#whenCurrent}. Any thread. */
+/** Routes messages and stores their copies. It checks no rights. Call it within or after {@link TopologyCopy#whenCurrent}. Any thread. */
 final class MessageRouting {
 
     private static final ByteString EXCHANGE_HEADER = ByteString.copyFromUtf8(MessageHeaders.EXCHANGE);
@@ -70,8 +70,12 @@ final class MessageRouting {
             throw TopologyRules.forbidden("cannot publish to internal exchange '" + name + "' in vhost '" + host + "'");
     }
 
-    /** @param skips the destinations that get no copy */
-    List<CompletableFuture<Routed>> store(
+    /**
+     * The writes of a message's copies, for a {@link CopyPacer}.
+     *
+     * @param skips the destinations that get no copy
+     */
+    List<CopyPacer.Copy> route(
             String host, String exchange, QueueMessage sent, List<String> moreKeys, Predicate<Endpoint> skips) {
         QueueMessage message = withExchange(sent, exchange);
         MetadataImage image = context.metadata().image();
@@ -82,14 +86,14 @@ final class MessageRouting {
                 Suppliers.memoize(() -> MessageFields.of(message.headers()).headers());
         Set<Destination> destinations = topology.read(
                 router -> router.route(host, exchange, keys, headers, instance -> instance.existsIn(image)));
-        List<CompletableFuture<Routed>> copies = new ArrayList<>(destinations.size());
+        List<CopyPacer.Copy> copies = new ArrayList<>(destinations.size());
         for (Destination to : destinations)
-            if (!skips.test(to.endpoint())) copies.add(outcome(append(host, to, message)));
+            if (!skips.test(to.endpoint())) copies.add(() -> outcome(append(host, to, message)));
         if (host.equals(QueueName.DEFAULT_HOST) && WITH_TOPIC.contains(exchange)) {
             Endpoint own = Endpoint.topic(exchange);
             if (!skips.test(own)
                     && destinations.stream().noneMatch(to -> to.endpoint().equals(own)))
-                image.topic(exchange).ifPresent(topic -> copies.add(appendForSubscribers(topic, message)));
+                image.topic(exchange).ifPresent(topic -> copies.add(() -> appendForSubscribers(topic, message)));
         }
         return copies;
     }
