@@ -117,6 +117,7 @@ import akkord.protocol.services.transaction.TransactionsService;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.DelayedRecords;
+import akkord.protocol.share.SubscriptionGroups;
 import akkord.protocol.websocket.WebSocketEndpoint;
 import com.google.common.base.Suppliers;
 import java.net.InetAddress;
@@ -527,8 +528,7 @@ public final class NodeServices {
         GroupConfigs configs = groups(context);
         GroupStarts starts =
                 group -> GroupStarts.parse(configs.of(group).text(GroupStarts.SETTING), System.currentTimeMillis());
-        Predicate<String> uncommitted =
-                group -> configs.of(group).text("share.isolation.level").equals("read_uncommitted");
+        Predicate<String> uncommitted = group -> SubscriptionGroups.readsUncommitted(group, configs.of(group));
         return new ConsumeContext(
                 context.groups(), context.shares(), starts, uncommitted, context.metadata(), fetch, settings);
     }
