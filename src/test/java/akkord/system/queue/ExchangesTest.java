@@ -231,6 +231,37 @@ class ExchangesTest {
         assertThat(new Inbox(client.queues, refused, 1).accept(1)).containsExactly("44");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDeadLetterIsNotRepeatedForAFullQueueThatDeadLettersItInTurn(boolean durable) throws Exception {
+        String last = client.queue("passed-on-" + durable, false, PLAIN);
+        String full = client.queue(
+                "passing-on-" + durable,
+                durable,
+                Map.of(
+                        "x-max-length",
+                        0,
+                        "x-overflow",
+                        "reject-publish-dlx",
+                        "x-dead-letter-exchange",
+                        "",
+                        "x-dead-letter-routing-key",
+                        last));
+        String first = client.queue(
+                "expiring-" + durable,
+                true,
+                Map.of("x-message-ttl", 1, "x-dead-letter-exchange", "", "x-dead-letter-routing-key", full));
+
+        client.publish("", first, "once");
+
+        Eventually.holds("the letter has left the first queue, or was repeated", WITHIN, () -> {
+            QueueCounts counts = await(client.queues.describe(first)).counts();
+            int copies = client.ready(last).size();
+            return copies > 1 || (copies == 1 && counts.deadLettersDue() == 0);
+        });
+        assertThat(client.ready(last)).containsExactly("once");
+    }
+
     @Test
     void aTransactionStoresAndSettlesOnlyAtItsCommit() throws Exception {
         client.queue("tx-in", true, PLAIN);

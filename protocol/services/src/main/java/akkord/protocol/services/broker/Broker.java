@@ -106,8 +106,8 @@ public final class Broker implements ExchangeAccess {
      */
     CompletionStage<Routed> forward(
             String host, String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
-        return topology.whenCurrent(
-                        () -> pacer.add(message, () -> routing.route(host, exchange, message, moreKeys, skips)))
+        return topology.whenCurrent(() ->
+                        pacer.add(message, () -> routing.routeForwarded(host, exchange, message, moreKeys, skips)))
                 .thenCompose(copies -> {
                     if (copies.size() > 1)
                         copies.replaceAll(copy -> copy.exceptionallyCompose(this::droppedUnlessRetriable));

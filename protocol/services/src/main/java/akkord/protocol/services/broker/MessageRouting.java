@@ -12,8 +12,10 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.QueueOptions.Overflow;
 import akkord.protocol.queue.field.MessageFields;
 import akkord.protocol.services.broker.core.Destination;
+import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.queue.QueueMessage;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +80,36 @@ final class MessageRouting {
      */
     List<CopyPacer.Copy> route(
             String host, String exchange, QueueMessage sent, List<String> moreKeys, Predicate<Endpoint> skips) {
+        return route(host, exchange, sent, moreKeys, skips, (to, message) -> append(host, to, message));
+    }
+
+    /**
+     * As {@link #route}, for a caller that repeats refused messages. A message that a full queue turns into its own dead letter counts as
+     * stored, since each repetition would make another letter.
+     */
+    List<CopyPacer.Copy> routeForwarded(
+            String host, String exchange, QueueMessage sent, List<String> moreKeys, Predicate<Endpoint> skips) {
+        return route(host, exchange, sent, moreKeys, skips, (to, message) -> append(host, to, message)
+                .exceptionallyCompose(failure -> unlessDeadLettered(host, to.endpoint(), failure)));
+    }
+
+    private CompletionStage<Void> unlessDeadLettered(String host, Endpoint to, Throwable failure) {
+        if (to.kind() != Endpoint.Kind.QUEUE || BrokerFailure.of(failure).kind() != BrokerFailure.Kind.FULL)
+            return failedFuture(failure);
+        return queues.find(HostQueues.clusterName(host, to.name()))
+                .thenCompose(found -> found.filter(queue -> queue.options().overflow() == Overflow.REJECT_PUBLISH_DLX)
+                                .isPresent()
+                        ? completedFuture(null)
+                        : failedFuture(failure));
+    }
+
+    private List<CopyPacer.Copy> route(
+            String host,
+            String exchange,
+            QueueMessage sent,
+            List<String> moreKeys,
+            Predicate<Endpoint> skips,
+            BiFunction<Destination, QueueMessage, CompletionStage<Void>> write) {
         QueueMessage message = withExchange(sent, exchange);
         MetadataImage image = context.metadata().image();
         List<String> keys = new ArrayList<>(1 + moreKeys.size());
@@ -88,7 +121,7 @@ final class MessageRouting {
                 router -> router.route(host, exchange, keys, headers, instance -> instance.existsIn(image)));
         List<CopyPacer.Copy> copies = new ArrayList<>(destinations.size());
         for (Destination to : destinations)
-            if (!skips.test(to.endpoint())) copies.add(() -> outcome(append(host, to, message)));
+            if (!skips.test(to.endpoint())) copies.add(() -> outcome(write.apply(to, message)));
         if (host.equals(QueueName.DEFAULT_HOST) && WITH_TOPIC.contains(exchange)) {
             Endpoint own = Endpoint.topic(exchange);
             if (!skips.test(own)
