@@ -382,6 +382,31 @@ class JmsTest {
     }
 
     @Test
+    void aTransactionCreatesAQueueAgainThatWasDeletedBeforeIt() throws Exception {
+        Session work = connect().createSession(Session.SESSION_TRANSACTED);
+        MessageProducer producer = work.createProducer(queue);
+        rabbit().queueDelete(name);
+
+        producer.send(work.createTextMessage("after the deletion"));
+        work.commit();
+
+        assertThat(available(session.createConsumer(queue))).containsExactly("after the deletion");
+    }
+
+    @Test
+    void aTransactionWithAMessageAboveTheLinksLimitIsRolledBack() throws Exception {
+        Session work = connect().createSession(Session.SESSION_TRANSACTED);
+        BytesMessage tooLarge = work.createBytesMessage();
+        tooLarge.writeBytes(new byte[17 << 20]);
+        send(work, queue, "with a large one");
+
+        work.createProducer(queue).send(tooLarge);
+
+        assertThatThrownBy(work::commit).isInstanceOf(JMSException.class);
+        assertThat(available(session.createConsumer(queue))).isEmpty();
+    }
+
+    @Test
     void propertiesKeepTheirTypesBetweenTheProtocols() throws Exception {
         Channel rabbit = rabbit();
         rabbit.queueDeclare(name, true, false, false, null);

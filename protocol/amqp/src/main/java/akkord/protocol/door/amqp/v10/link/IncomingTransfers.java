@@ -69,6 +69,7 @@ final class IncomingTransfers {
     private void onTransfer(IncomingDelivery delivery) {
         ByteString payload = Codec.bytes(delivery.readAll());
         if (!isOpen()) {
+            failTransaction(delivery, AmqpException.invalid("a message was sent on a link that the node had closed"));
             if (!delivery.isPartial() || delivery.isAborted())
                 context.memory().state().reserve(ABANDONED_BYTES);
             return;
@@ -76,18 +77,24 @@ final class IncomingTransfers {
         received = received.concat(payload);
         if (received.size() > context.settings().messageBytesMax()) {
             take();
-            context.fail(
-                    receiver,
-                    new AmqpException(
-                            LinkError.MESSAGE_SIZE_EXCEEDED,
-                            "a message may have " + context.settings().messageBytesMax()
-                                    + " bytes (akkord.amqp-1-0.message-size-max)"));
+            AmqpException tooLarge = new AmqpException(
+                    LinkError.MESSAGE_SIZE_EXCEEDED,
+                    "a message may have " + context.settings().messageBytesMax()
+                            + " bytes (akkord.amqp-1-0.message-size-max)");
+            failTransaction(delivery, tooLarge);
+            context.fail(receiver, tooLarge);
         } else if (delivery.isAborted()) {
             take();
             unsettled++;
             settle(delivery, Released.getInstance());
         } else if (delivery.isPartial()) awaitRest(payload.size());
         else onComplete(delivery, take());
+    }
+
+    /** JMS clients do not wait for the outcome of a transaction's messages, and would commit without the discarded one. */
+    private void failTransaction(IncomingDelivery delivery, AmqpException reason) {
+        if (delivery.getRemoteState() instanceof TransactionalState state)
+            context.transactions().setRollbackOnly(state.getTxnId(), reason);
     }
 
     private void awaitRest(int bytes) {

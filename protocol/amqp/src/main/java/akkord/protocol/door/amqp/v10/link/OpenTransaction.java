@@ -8,9 +8,11 @@ import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueMessage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.qpid.protonj2.types.Binary;
@@ -25,6 +27,7 @@ final class OpenTransaction {
     private final Transaction work;
     private final EventLoop loop;
     private final Map<ConsumerLink, List<SentMessage>> settlements = new LinkedHashMap<>(2);
+    private final Set<String> queues = new HashSet<>(2);
     private int messages;
     private boolean usesExchange;
     private @Nullable Throwable rollbackReason;
@@ -39,9 +42,15 @@ final class OpenTransaction {
         return id;
     }
 
+    /** A commit drops the messages for a missing queue, so each transaction looks up its queues itself. */
+    boolean isPrepared(Address address) {
+        return !(address instanceof Address.OfQueue queue) || queues.contains(queue.name());
+    }
+
     void publish(Address address, QueueMessage message) {
         work.publish(address.exchange(), message, List.of());
         messages++;
+        if (address instanceof Address.OfQueue queue) queues.add(queue.name());
         usesExchange |= address instanceof Address.OfExchange;
     }
 

@@ -47,7 +47,9 @@ final class ProducerLink implements OpenLink {
                     new IncomingMessage(encoded, context.settings().headerBytesMax());
             Address address = target == null ? addressOf(message) : target;
             QueueMessage stored = stored(message, address);
-            if (context.destinations().isPrepared(address)) publish(delivery, transaction, address, stored);
+            boolean isPrepared =
+                    transaction == null ? context.destinations().isPrepared(address) : transaction.isPrepared(address);
+            if (isPrepared) publish(delivery, transaction, address, stored);
             else prepareAndPublish(delivery, transaction, address, stored);
         } catch (RuntimeException refused) {
             reject(delivery, transaction, refused);

@@ -45,6 +45,12 @@ public final class Transactions {
         return transaction;
     }
 
+    /** Makes the commit fail, if such a transaction is open. */
+    void setRollbackOnly(@Nullable Binary id, Throwable reason) {
+        OpenTransaction transaction = id == null ? null : open.get(key(id));
+        if (transaction != null) transaction.setRollbackOnly(reason);
+    }
+
     void remove(OpenTransaction transaction) {
         open.remove(key(transaction.id()));
     }
