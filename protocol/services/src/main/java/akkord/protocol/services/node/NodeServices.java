@@ -59,6 +59,7 @@ import akkord.protocol.services.broker.ExchangeAdminService;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.Clients;
+import akkord.protocol.services.client.Routing;
 import akkord.protocol.services.client.SequencedWrites;
 import akkord.protocol.services.cluster.ClusterService;
 import akkord.protocol.services.cluster.FolderCalls;
@@ -88,6 +89,7 @@ import akkord.protocol.services.produce.PeersService;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProduceContext;
 import akkord.protocol.services.produce.ProducerService;
+import akkord.protocol.services.produce.Routers;
 import akkord.protocol.services.produce.SequencedProduce;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
@@ -329,6 +331,12 @@ public final class NodeServices {
     /** Checks no rights. */
     public MirrorsService mirrors() {
         return mirrors;
+    }
+
+    /** Each result has its own turn for rules that go round robin. */
+    public Routing routing() {
+        Routers routers = new Routers(partition -> false);
+        return (topic, record) -> routers.of(topic).applyAsInt(record);
     }
 
     public HealthService health() {

@@ -95,7 +95,8 @@ public final class Broker {
                 metadata,
                 new TopicConfigs(live),
                 state::routes,
-                new WillRights(state, services.security().authorizer()));
+                new WillRights(state, services.security().authorizer()),
+                services.routing());
         nodes = new LiveNodes(nodeId, metadata, settings.nodeTimeout(), state.nodes());
         fanOut = services.sharedReader()
                 .fanOut(

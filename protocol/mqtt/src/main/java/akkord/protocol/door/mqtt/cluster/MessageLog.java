@@ -15,10 +15,10 @@ import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.Routing;
 import akkord.protocol.services.client.SequencedWrites;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
-import akkord.protocol.services.produce.Routers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +36,7 @@ public final class MessageLog {
     private final Supplier<Routes> routes;
     private final WillRights wills;
     /** Every message has a key, so the location of leaders plays no part. */
-    private final Routers routers = new Routers(partition -> false);
+    private final Routing routing;
 
     MessageLog(
             Writers writers,
@@ -44,7 +44,9 @@ public final class MessageLog {
             MetadataCache metadata,
             TopicConfigs configs,
             Supplier<Routes> routes,
-            WillRights wills) {
+            WillRights wills,
+            Routing routing) {
+        this.routing = routing;
         this.writers = writers;
         this.sequenced = sequenced;
         this.metadata = metadata;
@@ -62,7 +64,7 @@ public final class MessageLog {
         TopicImage image = metadata.image().topics().get(topic);
         if (image == null || image.partitions().size() == 1) return new TopicPartition(topic, 0);
         if (RoutingSettings.areSet(image.config()))
-            return new TopicPartition(topic, routers.of(image).applyAsInt(MessageRecords.record(message)));
+            return new TopicPartition(topic, routing.partitionOf(image, MessageRecords.record(message)));
         byte[] clientId = message.publisher().getBytes(StandardCharsets.UTF_8);
         return new TopicPartition(
                 topic, PartitionHash.partition(clientId, image.partitions().size()));
