@@ -27,6 +27,7 @@ import org.apache.qpid.jms.JmsConnectionFactory;
 final class JmsLoad implements AutoCloseable {
 
     private static final String ROLLED_BACK = "rolled back";
+    private static final int BATCH_MAX = 30;
     private static final Duration WITHIN = Duration.ofSeconds(180);
 
     private interface Step {
@@ -101,7 +102,7 @@ final class JmsLoad implements AutoCloseable {
     private void produce(Session session) throws JMSException {
         MessageProducer producer = session.createProducer(session.createQueue("jms-jobs"));
         repeat(() -> {
-            Pause.of(Duration.ofMillis(300));
+            Pause.of(Duration.ofMillis(700));
             if (!isProducing) return;
             String text = "" + sent.incrementAndGet();
             producer.send(session.createTextMessage(text));
@@ -115,10 +116,13 @@ final class JmsLoad implements AutoCloseable {
         repeat(() -> {
             done.send(session.createTextMessage(ROLLED_BACK));
             session.rollback();
-            Message job = jobs.receive(1_000);
-            for (; job != null; job = jobs.receiveNoWait())
+            for (int count = 0; count < BATCH_MAX; count++) {
+                Message job = jobs.receive(100);
+                if (job == null) break;
                 done.send(session.createTextMessage(job.getBody(String.class)));
+            }
             session.commit();
+            Pause.of(Duration.ofMillis(200));
         });
     }
 

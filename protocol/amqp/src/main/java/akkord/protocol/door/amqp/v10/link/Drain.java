@@ -14,6 +14,9 @@ final class Drain {
     private static final int PULLS_IN_A_ROW = 8;
     private static final Duration PUSH_TIME = Duration.ofMillis(50);
 
+    /** A queue with busy producers may never be empty. A drain that has delivered a message ends after this time. */
+    private static final Duration TIME_MAX = Duration.ofMillis(500);
+
     /** The consumer's part. */
     interface Steps {
 
@@ -42,6 +45,11 @@ final class Drain {
     private Phase phase = Phase.OFF;
     private int pulls;
 
+    /** The link's credit when the drain began; 0 between drains. */
+    private int firstCredit;
+
+    private long startNanos;
+
     Drain(Sender sender, EventLoop loop, Steps steps) {
         this.sender = sender;
         this.loop = loop;
@@ -54,11 +62,19 @@ final class Drain {
 
     /** Call it after each flow, and after writing. */
     void advance() {
+        if (!isWanted()) firstCredit = 0;
+        else if (firstCredit == 0) {
+            firstCredit = sender.getCredit();
+            startNanos = System.nanoTime();
+        }
         if (phase == Phase.OFF && isWanted()) ask(steps::updatePrefetch);
         else if (phase != Phase.WRITING) return;
         else if (!isWanted()) resumePushes(Phase.OFF);
         else if (!steps.isIdle()) return;
-        else if (pulls++ < PULLS_IN_A_ROW) ask(this::pull);
+        else if (sender.getCredit() < firstCredit && System.nanoTime() - startNanos > TIME_MAX.toNanos()) {
+            end();
+            resumePushes(Phase.OFF);
+        } else if (pulls++ < PULLS_IN_A_ROW) ask(this::pull);
         else {
             resumePushes(Phase.PUSHING);
             loop.schedule(PUSH_TIME, () -> {
@@ -82,8 +98,13 @@ final class Drain {
 
     private CompletionStage<?> pull() {
         return steps.pull().thenAccept(isFound -> {
-            if (!isFound && isWanted() && steps.isIdle()) sender.drained();
+            if (!isFound && isWanted() && steps.isIdle()) end();
         });
+    }
+
+    private void end() {
+        firstCredit = 0;
+        sender.drained();
     }
 
     private void resumePushes(Phase next) {
