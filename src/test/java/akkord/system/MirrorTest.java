@@ -77,7 +77,8 @@ class MirrorTest {
                         Stream.of(QUICK),
                         Stream.of(
                                 "-Dakkord.store.folder=" + Files.createDirectory(folder.resolve("store")),
-                                "-Dakkord.store.check-interval=100ms"))
+                                "-Dakkord.store.check-interval=100ms",
+                                "-Dbroker.log.cleaner.backoff.ms=100"))
                 .toArray(String[]::new);
         sourceNode = RunningNode.of(1, folder.resolve("source"), tiered).begin();
         targetNode = RunningNode.of(1, folder.resolve("target"), QUICK).restart();
@@ -289,6 +290,28 @@ class MirrorTest {
         Eventually.holds(
                 "the cut to be reported", WITHIN, () -> sourceNode.timesLogged("cut back from offset 5 to 3") > 0);
         sourceNode.run("mirror", "delete", "back", "--delete-topics").succeeded();
+    }
+
+    @Test
+    void afterAForcedPromotionACompactedTopicThatCannotBeComparedStopsUntilItIsCopiedAnew() throws Exception {
+        Map<String, String> compacted =
+                Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0");
+        target.create("sifted", 1, 1, compacted);
+        target.write("sifted", "lost");
+        source.create("sifted", 1, 1, compacted);
+        Eventually.holds("the source to compact its first record away", WITHIN, () -> {
+            source.write("sifted", "hot");
+            return source.read("sifted").get(0).offset() > 0;
+        });
+
+        client.call(
+                MirrorMethods.CREATE, request("sifted").setExistingTopics(true).build());
+
+        assertThat(awaitState("sifted", State.STATE_STOPPED).getProblem()).startsWith("unconfirmed");
+        Eventually.holds("the stop to be stored", WITHIN, () -> targetNode.timesLogged("unconfirmed: ") > 0);
+        targetNode.run("mirror", "resume", "sifted", "--discard").succeeded();
+        target.awaitCopyOf(source, "sifted");
+        assertThat(target.values("sifted")).containsOnly("hot");
     }
 
     @Test
