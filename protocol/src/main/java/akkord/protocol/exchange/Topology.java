@@ -69,6 +69,8 @@ public final class Topology {
         else if (change instanceof RemoveInstance gone) remove(byInstance.getOrDefault(gone.instance(), Set.of()));
         else if (change instanceof RemoveExchange gone) remove(dropExchange(gone.host(), gone.name()));
         else if (change instanceof RemoveHost gone) removeHost(gone.host());
+        else if (change instanceof TopologyChange.RequireImage required)
+            imageVersion = Math.max(imageVersion, required.imageVersion());
         else {
             heapBytes += heapBytes(change);
             if (change instanceof AddHost added) hosts.put(added.host(), new HashMap<>());
@@ -85,6 +87,7 @@ public final class Topology {
             exchanges.values().forEach(exchange -> changes.add(new AddExchange(host, exchange)));
         });
         links().forEach(link -> changes.add(new Bind(link, imageVersion)));
+        if (imageVersion > 0) changes.add(new TopologyChange.RequireImage(imageVersion));
         return changes;
     }
 

@@ -12,7 +12,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @JsonSubTypes.Type(value = TopologyChange.RemoveExchange.class, name = "remove-exchange"),
     @JsonSubTypes.Type(value = TopologyChange.Bind.class, name = "bind"),
     @JsonSubTypes.Type(value = TopologyChange.Unbind.class, name = "unbind"),
-    @JsonSubTypes.Type(value = TopologyChange.RemoveInstance.class, name = "remove-instance")
+    @JsonSubTypes.Type(value = TopologyChange.RemoveInstance.class, name = "remove-instance"),
+    @JsonSubTypes.Type(value = TopologyChange.RequireImage.class, name = "require-image")
 })
 public sealed interface TopologyChange {
 
@@ -33,4 +34,7 @@ public sealed interface TopologyChange {
 
     /** Removes the bindings of a deleted queue or topic. */
     record RemoveInstance(Instance instance) implements TopologyChange {}
+
+    /** Lets a node route only with a metadata image of at least this version, which has a new queue of the default exchange. */
+    record RequireImage(long imageVersion) implements TopologyChange {}
 }

@@ -55,6 +55,8 @@ public final class TopologyRules {
         if (change instanceof RemoveExchange gone) return isRemovable(topology, gone);
         if (change instanceof Bind bind) return isNew(topology, bind.link());
         if (change instanceof Unbind unbind) return !topology.links(unbind).isEmpty();
+        if (change instanceof TopologyChange.RequireImage required)
+            return required.imageVersion() > topology.imageVersion();
         return topology.instances().contains(((RemoveInstance) change).instance());
     }
 

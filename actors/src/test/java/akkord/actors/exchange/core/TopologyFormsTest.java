@@ -58,6 +58,7 @@ class TopologyFormsTest {
                 new TopologyChange.Unbind("shop", toExchange),
                 new TopologyChange.RemoveExchange("shop", "é", true),
                 new TopologyChange.RemoveInstance(queue),
+                new TopologyChange.RequireImage(10),
                 new TopologyChange.RemoveHost("shop"));
         assertThat(changes.stream().map(Object::getClass).distinct())
                 .hasSameSizeAs(TopologyChange.class.getPermittedSubclasses());
@@ -68,6 +69,15 @@ class TopologyFormsTest {
             roundTrip(core.snapshot());
             handle(new TopologyRequest.Leave("process"));
         }
+    }
+
+    @Test
+    void aRequiredImageWaitsForANodeWithALeaseAndStaysInTheSnapshot() {
+        handle(follow());
+
+        assertThat(handle(new TopologyRequest.Change(new TopologyChange.RequireImage(10))))
+                .isEmpty();
+        assertThat(core.snapshot().topology()).containsExactly(new TopologyChange.RequireImage(10));
     }
 
     @Test

@@ -5,7 +5,9 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Instance;
+import akkord.protocol.exchange.TopologyChange;
 import akkord.protocol.exchange.TopologyRules;
+import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
@@ -51,8 +53,24 @@ final class HostQueues implements Queues {
         boolean namesHost =
                 !host.equals(QueueName.DEFAULT_HOST) && (name.isEmpty() || CombinedQueues.isGenerated(name));
         QueueOptions stored = options.withArgument(QueueConfig.HOST_ARGUMENT, namesHost ? host : null);
-        return (name.isEmpty() ? cluster.declare(name, stored) : at(name, queue -> cluster.declare(queue, stored)))
+        return (name.isEmpty() ? cluster.declare(name, stored) : at(name, queue -> declareNamed(queue, stored)))
                 .thenApply(HostQueues::local);
+    }
+
+    /**
+     * A new durable queue is bound to the default exchange, so its declaration waits as a binding does. The creation of its topic does not
+     * wait for a paused node, which would confirm messages for the queue as unroutable.
+     */
+    private CompletionStage<QueueInfo> declareNamed(String queue, QueueOptions options) {
+        MetadataImage before = broker.context.metadata().image();
+        CompletionStage<QueueInfo> declared = cluster.declare(queue, options);
+        if (options.kind() != QueueOptions.Kind.DURABLE
+                || before.nodes().size() == 1
+                || QueueConfig.find(before, queue).isPresent()) return declared;
+        return declared.thenCompose(created -> broker.topology
+                .change(new TopologyChange.RequireImage(
+                        broker.context.metadata().image().version()))
+                .thenApply(known -> created));
     }
 
     @Override
