@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -213,7 +214,12 @@ class ExchangeAdminTest {
             assertThat(await(there.blocked)).isEqualTo("low on disk");
 
             assertThat(here.blocked).isNotDone();
-            assertThat(first.run("exchange", "connections").succeeded().out())
+            AtomicReference<String> listed = new AtomicReference<>("");
+            Eventually.holds("the second node answers in time", AT_MOST, () -> {
+                listed.set(first.run("exchange", "connections").succeeded().out());
+                return listed.get().contains("User:two");
+            });
+            assertThat(listed.get())
                     .containsPattern("1 .* User:one .* running")
                     .containsPattern("2 .* User:two .* blocked");
             HttpRequest metrics = HttpRequest.newBuilder(URI.create("http://" + second.server() + "/metrics"))
