@@ -6,7 +6,6 @@ import akkord.actors.partition.storage.ReplicaLog;
 import akkord.actors.partition.storage.StorageRefusals;
 import akkord.persistence.log.producers.ProducerEntry;
 import akkord.protocol.batch.CopiedBatches;
-import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
@@ -182,11 +181,12 @@ final class CopyWriter {
         @Nullable ByteBuffer run = null;
         for (int at = batches.position(); at < batches.limit(); at += RecordBatch.sizeInBytes(batches, at)) {
             fillUpTo(RecordBatch.baseOffset(batches, at));
-            if (MarkerBatch.is(batches, at)) {
+            CopiedBatches.Outcome outcome = CopiedBatches.outcome(batches, at);
+            if (outcome != CopiedBatches.Outcome.NONE) {
                 addMarker(
                         producerOfMarker(RecordBatch.producerId(batches, at)),
                         RecordBatch.producerEpoch(batches, at),
-                        MarkerBatch.commits(batches, at),
+                        outcome == CopiedBatches.Outcome.COMMIT,
                         RecordBatch.maxTimestamp(batches, at));
                 continue;
             }

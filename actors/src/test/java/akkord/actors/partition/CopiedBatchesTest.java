@@ -24,6 +24,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +138,36 @@ class CopiedBatchesTest {
             assertThat(node.view().log().abortedTransactions(0, 6))
                     .map(AbortedTransaction::firstOffset)
                     .containsExactly(1L, 4L);
+        }
+    }
+
+    @Test
+    void aMarkerThatKafkasCompactionHasDatedEndsItsTransaction() throws IOException {
+        ByteBuffer dated = ByteBuffer.allocate(200);
+        MemoryRecordsBuilder kafka = new MemoryRecordsBuilder(
+                new ByteBufferOutputStream(dated),
+                RecordBatch.MAGIC,
+                Compression.NONE,
+                TimestampType.CREATE_TIME,
+                1,
+                -1,
+                1,
+                (short) 3,
+                -1,
+                true,
+                true,
+                0,
+                dated.capacity(),
+                86_400_000L);
+        kafka.appendEndTxnMarker(1, new EndTransactionMarker(ControlRecordType.COMMIT, 9));
+        ByteBuffer commit = kafka.build().buffer();
+        assertThat(MarkerBatch.is(commit, 0)).as("it has this cluster's layout").isFalse();
+        try (PartitionFixture node = new PartitionFixture(data, Durability.PAGE_CACHE).leading()) {
+            appended(copy(node, 1, 0, 0, 0, inTransaction(0, 1), commit, inTransaction(2, 1), marker(3, 1, false)));
+
+            assertThat(node.view().log().abortedTransactions(0, 4))
+                    .map(AbortedTransaction::firstOffset)
+                    .containsExactly(2L);
         }
     }
 

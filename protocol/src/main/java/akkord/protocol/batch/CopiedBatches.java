@@ -18,7 +18,42 @@ public final class CopiedBatches {
     /** The longest gap that is filled. */
     public static final long GAP_OFFSETS_MAX = 1L << 40;
 
+    /** The outcome that a batch gives a transaction. */
+    public enum Outcome {
+        /** It is no marker. */
+        NONE,
+        ABORT,
+        COMMIT
+    }
+
+    private static final int MARKER_KEY_BYTES = 4;
+
     private CopiedBatches() {}
+
+    /**
+     * Reads a whole batch that may be a marker in any encoding. {@link MarkerBatch} knows only this cluster's, with its fields at fixed
+     * places. Kafka's compaction moves them: it gives a marker a delete horizon, and so a timestamp delta of several bytes.
+     */
+    public static Outcome outcome(ByteBuffer batch, int at) {
+        if (!RecordBatch.isControl(batch, at) || RecordBatch.recordCount(batch, at) == 0) return Outcome.NONE;
+        int end = at + RecordBatch.sizeInBytes(batch, at);
+        int attributes = afterVarint(batch, at + RecordBatch.HEADER_BYTES, end);
+        int offsetDelta = afterVarint(batch, attributes + 1, end);
+        int keyLength = afterVarint(batch, offsetDelta, end);
+        int key = keyLength + 1;
+        if (key + MARKER_KEY_BYTES > end || batch.get(keyLength) != MARKER_KEY_BYTES << 1) return Outcome.NONE;
+        return switch (batch.getShort(key + Short.BYTES)) {
+            case 0 -> Outcome.ABORT;
+            case 1 -> Outcome.COMMIT;
+            default -> Outcome.NONE;
+        };
+    }
+
+    private static int afterVarint(ByteBuffer bytes, int from, int end) {
+        int at = from;
+        while (at < end && bytes.get(at) < 0) at++;
+        return at + 1;
+    }
 
     public static boolean isCopied(long producerId) {
         return producerId >= COPIED_PRODUCER;

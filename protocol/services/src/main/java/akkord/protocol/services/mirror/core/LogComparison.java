@@ -1,7 +1,6 @@
 package akkord.protocol.services.mirror.core;
 
 import akkord.protocol.batch.CopiedBatches;
-import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import java.io.IOException;
@@ -116,10 +115,10 @@ public final class LogComparison {
         if (base(own) != base(other)
                 || last(own) != last(other)
                 || !hasSameProducer(own, other)
-                || MarkerBatch.is(own, 0) != MarkerBatch.is(other, 0)) {
+                || RecordBatch.isControl(own, 0) != RecordBatch.isControl(other, 0)) {
             differ(Math.min(base(own), base(other)), "begins another batch than at the source");
-        } else if (MarkerBatch.is(own, 0)) {
-            if (MarkerBatch.commits(own, 0) == MarkerBatch.commits(other, 0)
+        } else if (RecordBatch.isControl(own, 0)) {
+            if (CopiedBatches.outcome(own, 0) == CopiedBatches.outcome(other, 0)
                     && RecordBatch.maxTimestamp(own, 0) == RecordBatch.maxTimestamp(other, 0)) matched = true;
             else differ(base(own), "has another transaction marker than at the source");
         } else if (hasSameBytes(own, other)) {
