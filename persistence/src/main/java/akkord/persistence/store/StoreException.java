@@ -8,7 +8,7 @@ public final class StoreException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /** What a caller can conclude from the failure. */
+    /** The kind of failure, from which a caller decides whether to retry. */
     public enum Kind {
         /** The object is missing, or is not what was stored. */
         BAD_OBJECT,

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a topic requires of the keys and values that are produced to it. These settings have no defaults on the node. */
+/** A topic's requirements for the keys and values produced to it. These settings have no defaults on the node. */
 public record SchemaValidation(Rule keys, Rule values) {
 
     private static final String STRATEGIES = "io.confluent.kafka.serializers.subject.";

@@ -55,7 +55,7 @@ public record QueueOptions(
         EXCLUSIVE
     }
 
-    /** What happens at {@link #lengthMax} and {@link #bytesMax}. */
+    /** The behaviour at {@link #lengthMax} and {@link #bytesMax}. */
     public enum Overflow {
         /** The oldest ready message becomes a dead letter. */
         DROP_HEAD,

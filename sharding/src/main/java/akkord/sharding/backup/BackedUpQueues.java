@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
 
-/** What a restore does differently for the topics that store durable queues. */
+/** The special steps of a restore for the topics that store durable queues. */
 final class BackedUpQueues {
 
     private BackedUpQueues() {}

@@ -6,7 +6,7 @@ import akkord.protocol.queue.keeper.KeeperReply;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What the shell does once a decision's events are persisted. */
+/** The actions of the shell once a decision's events are persisted. */
 public sealed interface QueueEffect {
 
     record Answer(Consumer<KeeperReply> to, KeeperReply reply) implements QueueEffect {}

@@ -12,7 +12,7 @@ public record Field(String name, Kind kind, int precision, int scale) {
         this(name, kind, 0, 0);
     }
 
-    /** What a field holds in {@link JsonStyle#PLAIN}, unless it is null or absent. */
+    /** The type of a field's value in {@link JsonStyle#PLAIN}, unless it is null or absent. */
     public enum Kind {
         BOOLEAN,
         INT,

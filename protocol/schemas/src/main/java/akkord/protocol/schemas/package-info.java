@@ -1,4 +1,4 @@
-/** What a parsed schema offers, whatever its format: forms, compatibility, and the check, decoding and encoding of payloads. Takes only the names of the formats from {@code protocol.schema}, and the budget from {@code protocol.memory}. */
+/** The interface of a parsed schema of any format: forms, compatibility, and the check, decoding and encoding of payloads. Takes only the names of the formats from {@code protocol.schema}, and the budget from {@code protocol.memory}. */
 @NullMarked
 package akkord.protocol.schemas;
 

@@ -33,7 +33,7 @@ final class FieldVector {
                         : "of the type " + ResultType.of(type.sql()).element().longName() + ", and is read as NULL");
     }
 
-    /** What is wrong with a record for which {@link #read} returns false. */
+    /** The fault of a record for which {@link #read} returns false. */
     String misfit() {
         return misfit;
     }

@@ -3,7 +3,7 @@ package akkord.protocol.door.postgres;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.services.node.NodeServices;
 
-/** What the connections of the door share. The limits are those of {@code akkord.postgres}. */
+/** The state that the door's connections share. The limits are those of {@code akkord.postgres}. */
 record PostgresContext(
         NodeServices services,
         MemoryBudget memory,

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the payloads of all messages of one schema share. Immutable. */
+/** The state that the payloads of all messages of one schema share. Immutable. */
 final class ProtoContext {
 
     private final SchemaLimits limits;

@@ -12,7 +12,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** What this package needs from its node, and the settings of {@code akkord.payloads}. */
+/** The node's services for this package, and the settings of {@code akkord.payloads}. */
 public record PayloadContext(
         SchemaRegistry registry,
         RegistryOutage outage,

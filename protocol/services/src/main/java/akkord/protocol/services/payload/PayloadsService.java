@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 /** The gRPC service {@code Payloads}. */
 public final class PayloadsService implements Payloads {
 
-    /** What a record adds to a response besides its JSON, so that records without a schema also fill it. */
+    /** The bytes that a record adds besides its JSON, so that records without a schema also fill it. */
     private static final int RECORD_BYTES = 32;
 
     /** Smaller parts are not worth the budget's lock. */

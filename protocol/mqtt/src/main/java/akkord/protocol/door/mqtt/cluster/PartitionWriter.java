@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  */
 final class PartitionWriter {
 
-    /** What a record or a header costs a batch beyond its bytes, so that a batch of small records is bounded too. */
+    /** The cost of a record or header in a batch beyond its bytes, so that a batch of small records is bounded too. */
     private static final int ELEMENT_BYTES = 64;
 
     /** @param records stay together in one batch */

@@ -22,7 +22,7 @@ public sealed interface ClientPacket {
             @Nullable Secret secret)
             implements ClientPacket {}
 
-    /** What the client can receive. */
+    /** The limits of the packets that the client can receive. */
     record ClientLimits(int receiveMaximum, long packetBytesMax, int topicAliasMaximum, boolean wantsReasonStrings) {
         public static final ClientLimits DEFAULT = new ClientLimits(0xFFFF, Long.MAX_VALUE, 0, true);
     }

@@ -53,7 +53,7 @@ public final class Session {
         ENDED
     }
 
-    /** What is needed only until CONNACK. */
+    /** The state that is needed only until CONNACK. */
     private static final class Opening {
         final Connect connect;
         final Identity identity;

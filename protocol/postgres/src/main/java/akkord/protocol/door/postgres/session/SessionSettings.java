@@ -66,7 +66,7 @@ public final class SessionSettings {
     private final Map<String, String> reported = new HashMap<>();
     private Map<String, String> values = new LinkedHashMap<>();
 
-    /** What a commit and a rollback of the open transaction leave. */
+    /** The values after a commit and after a rollback of the open transaction. */
     private Map<String, String> afterCommit;
 
     private Map<String, String> afterRollback;

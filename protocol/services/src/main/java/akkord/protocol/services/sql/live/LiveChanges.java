@@ -106,7 +106,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
         });
     }
 
-    /** Its owner may, and whoever may alter the cluster. */
+    /** Allowed to its owner, and to users that may alter the cluster. */
     boolean mayManage(LiveDefinition definition) {
         return definition.getOwner().equals(caller.caller().principal())
                 || context.rights().apply(caller.caller()).allows(Operation.ALTER, Resource.CLUSTER);

@@ -41,7 +41,7 @@ public final class EngineProcess {
     private static final long BUSY_WATCH_MILLIS = 20;
     private static final long IDLE_WATCH_MILLIS = 1000;
 
-    /** What a message may have besides its largest row. */
+    /** The bytes that a message may have besides its largest row. */
     private static final int MESSAGE_SLACK_BYTES = 8 << 20;
 
     /** Receives the messages of one statement, on the reading thread. Must not block. */

@@ -17,7 +17,7 @@ public sealed interface Destination {
     String DIRECT_TOPIC = "amq.direct";
     int KEY_BYTES_MAX = 255;
 
-    /** What happens if the queue does not exist. */
+    /** The behaviour if the queue does not exist. */
     enum IfMissing {
         DECLARE,
         REFUSE,

@@ -65,7 +65,7 @@ public final class Destinations {
         return missing("queue", queue.name());
     }
 
-    /** Creates the node of a dynamic source or target. A temporary topic is only a routing key that nobody else knows. */
+    /** Creates the node of a dynamic source or target. A temporary topic is only a routing key that no other client knows. */
     public CompletionStage<Address> createTemporary(Symbol @Nullable [] capabilities) {
         if (Capabilities.isTopic(capabilities))
             return completedFuture(Address.parse(TEMPORARY_TOPIC_PREFIX + UUID.randomUUID(), true));

@@ -41,7 +41,7 @@ public final class MemoryQueue<C> {
     /** A consumer whose socket takes longer for a delivery no longer holds back those of a lower priority. */
     private static final long WRITE_AWAITED_MILLIS = 1_000;
 
-    /** What a queue asks its owner to do. */
+    /** The requests of a queue to its owner. */
     public interface Effects<C> {
         /** The consumer gets no more until {@link MemoryQueue#written}. */
         void deliver(C consumer, List<QueueDelivery> deliveries);
