@@ -1,17 +1,24 @@
 package akkord.protocol.services.broker;
 
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.controller.ControllerAccess;
+import akkord.protocol.controller.ControllerCommand.AlterConfigs;
+import akkord.protocol.controller.ControllerCommand.ConfigChange;
+import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.exchange.TopologyAccess;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -26,12 +33,25 @@ public record BrokerContext(
         ActorSystem<?> system,
         int nodeId,
         MetadataCache metadata,
+        ControllerAccess controller,
         TopologyAccess topology,
         Supplier<CombinedQueues> queues,
         Supplier<Client> ownClient,
         GuardContext guards,
         LogFolders folders,
         DurableSettings durable) {
+
+    private static final Duration IMAGE_WITHIN = Duration.ofSeconds(10);
+    private static final int ALL_NODES = -1;
+
+    /** An image with every change that the controller has confirmed. Its answer to an empty change names the version. */
+    CompletionStage<MetadataImage> currentImage() {
+        List<ConfigChange> nothing = List.of(new ConfigChange(null, ALL_NODES, false, List.of()));
+        return controller
+                .<TopicResults>ask(replyTo -> new AlterConfigs(nothing, true, replyTo))
+                .thenCompose(answer -> metadata.await(
+                        image -> image.version() >= answer.results().get(0).version(), IMAGE_WITHIN));
+    }
 
     MemoryBudget memory() {
         return NodeMemory.of(system);

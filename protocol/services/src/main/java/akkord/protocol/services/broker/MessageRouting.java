@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.RoutingSettings;
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
@@ -12,6 +13,7 @@ import akkord.protocol.exchange.TopologyRules;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions.Overflow;
 import akkord.protocol.queue.field.MessageFields;
@@ -148,7 +150,25 @@ final class MessageRouting {
         String queue = HostQueues.clusterName(host, name);
         return to.instance() == null
                 ? queues.publish(queue, List.of(message))
+                        .exceptionallyCompose(failure -> unlessJustCreated(queue, failure))
                 : queues.publish(queue, to.instance(), List.of(message));
+    }
+
+    /**
+     * A node that was paused may not know a durable queue that a command or another protocol has created meanwhile. Its message must
+     * not be confirmed as unroutable. It is refused, because writing it now could put it behind later ones.
+     */
+    private CompletionStage<Void> unlessJustCreated(String queue, Throwable failure) {
+        if (CallFailure.of(failure).code() != Status.Code.NOT_FOUND
+                || CombinedQueues.isGenerated(queue)
+                || context.metadata().image().nodes().size() == 1) return failedFuture(failure);
+        return context.currentImage()
+                .thenCompose(image -> failedFuture(
+                        QueueConfig.find(image, queue).isEmpty()
+                                ? failure
+                                : new RefusedException(
+                                        ErrorCode.LEADER_NOT_AVAILABLE,
+                                        "this node did not know the new queue '" + queue + "' yet; publish again")));
     }
 
     /**

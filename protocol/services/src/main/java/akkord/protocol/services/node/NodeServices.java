@@ -190,6 +190,7 @@ public final class NodeServices {
                 system,
                 context.nodeId(),
                 context.metadata(),
+                context.controller(),
                 context.exchanges(),
                 () -> temporaryQueues.get().open(),
                 this::ownClient,
