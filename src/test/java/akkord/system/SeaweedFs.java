@@ -1,9 +1,8 @@
 package akkord.system;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import akkord.persistence.store.ObjectStore;
 import akkord.persistence.store.StoreSettings;
+import akkord.system.kafka.CondaForge;
 import akkord.system.kafka.Debian;
 import akkord.system.kafka.Ran;
 import java.io.IOException;
@@ -18,7 +17,6 @@ final class SeaweedFs implements AutoCloseable {
 
     static final String BUCKET = "records";
 
-    private static final Path PROGRAMS = Path.of(System.getProperty("user.home"), ".cache/akkord/seaweedfs-4.18");
     private static final String ACCESS_KEY = "test-access-key";
     private static final String SECRET_KEY = "test-secret-key";
     private static final String IDENTITIES = """
@@ -29,7 +27,8 @@ final class SeaweedFs implements AutoCloseable {
     private final Process process;
 
     SeaweedFs(Path folder) throws IOException {
-        Path weed = install();
+        Debian.needs("curl", "/usr/bin/curl");
+        Path weed = CondaForge.installed("seaweedfs-4.18", "seaweedfs=4.18").resolve("weed");
         Files.createDirectories(folder);
         Path identities = Files.writeString(folder.resolve("s3.json"), IDENTITIES.formatted(ACCESS_KEY, SECRET_KEY));
         List<String> command = new ArrayList<>(List.of(
@@ -61,20 +60,7 @@ final class SeaweedFs implements AutoCloseable {
         }
     }
 
-    private static Path install() {
-        Path weed = PROGRAMS.resolve("bin/weed");
-        if (Files.exists(weed)) return weed;
-        assumeTrue(
-                Ran.of(new ProcessBuilder("sh", "-c", "command -v micromamba")).exitCode() == 0,
-                "SeaweedFS is installed from conda-forge, by micromamba");
-        Ran.of(new ProcessBuilder(
-                        "micromamba", "create", "-y", "-p", PROGRAMS.toString(), "-c", "conda-forge", "seaweedfs=4.18"))
-                .succeeded();
-        return weed;
-    }
-
     private boolean makesBucket() {
-        Debian.needs("curl", "/usr/bin/curl");
         return Ran.of(new ProcessBuilder(
                                 "curl",
                                 "-sf",

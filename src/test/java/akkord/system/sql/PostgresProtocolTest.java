@@ -2,18 +2,17 @@ package akkord.system.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import akkord.client.ProducerRecord;
 import akkord.system.Akkord;
 import akkord.system.Eventually;
+import akkord.system.kafka.CondaForge;
 import akkord.system.kafka.Debian;
 import akkord.system.kafka.Ran;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -40,8 +39,6 @@ import org.postgresql.PGConnection;
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("sql node")
 class PostgresProtocolTest {
-
-    private static final Path PSYCOPG = Path.of(System.getProperty("user.home"), ".cache/akkord/psycopg");
 
     private final SqlNode node;
 
@@ -240,27 +237,11 @@ class PostgresProtocolTest {
     @Test
     @Tag("faults")
     void psycopgPassesItsScript() throws Exception {
-        if (!Files.exists(PSYCOPG.resolve("bin/python"))) {
-            assumeTrue(
-                    Ran.of(new ProcessBuilder("sh", "-c", "command -v micromamba"))
-                                    .exitCode()
-                            == 0,
-                    "psycopg is installed by micromamba");
-            Ran.of(new ProcessBuilder(
-                            "micromamba",
-                            "create",
-                            "-y",
-                            "-p",
-                            PSYCOPG.toString(),
-                            "-c",
-                            "conda-forge",
-                            "psycopg=3.3.3"))
-                    .succeeded();
-        }
+        Path python = CondaForge.installed("psycopg", "psycopg=3.3.3").resolve("python");
         node.topic("by_psycopg", "{'n':1,'doc':{'a':[1]}}", "{'n':2}", "{'n':3}");
 
         Ran.of(node.libpq(
-                        PSYCOPG.resolve("bin/python").toString(),
+                        python.toString(),
                         "-B",
                         Akkord.home()
                                 .resolve("src/test/clients/sql/with_psycopg.py")
