@@ -11,6 +11,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ public final class FolderStore implements ObjectStore {
 
     private Path write(Path path, InputStream in, @Nullable Integer expectedCrc) throws IOException {
         Path partial = path.resolveSibling(path.getFileName() + PARTIAL);
-        Files.createDirectories(LogFiles.parent(path));
+        createBelowRoot(LogFiles.parent(path));
         try (FileChannel file = FileChannel.open(
                 partial, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             CRC32C crc = new CRC32C();
@@ -96,6 +97,17 @@ public final class FolderStore implements ObjectStore {
         for (Path folder = path.getParent(); folder != null && folder.startsWith(root); folder = folder.getParent())
             Force.DISK.folder(folder);
         return path;
+    }
+
+    /** Never creates the root: if it has vanished during this write, later uploads would go into a new local folder. */
+    private void createBelowRoot(Path folder) throws IOException {
+        if (folder.equals(root) || Files.isDirectory(folder)) return;
+        createBelowRoot(LogFiles.parent(folder));
+        try {
+            Files.createDirectory(folder);
+        } catch (FileAlreadyExistsException byAnotherWriter) {
+            if (!Files.isDirectory(folder)) throw byAnotherWriter;
+        }
     }
 
     private FileChannel open(String key) throws IOException {
