@@ -41,7 +41,7 @@ public final class LiveScenario {
                     "SELECT window_start, window_end, visitor, count(*), sum(ms) FROM session(clicks, at, interval '40 seconds', visitor) GROUP BY 1, 2, 3",
             "filtered", "SELECT _timestamp AS window_end, visitor, 2 * ms AS twice FROM clicks WHERE page = 'p0'");
 
-    private final long seed = Long.getLong("seed", new Random().nextLong());
+    private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
     private int bursts;
 

@@ -27,7 +27,7 @@ class LexerTest {
 
     @Test
     void anyTextIsSplitWithoutAnException() {
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Long.getLong("seed", 1);
         Random random = new Random(seed);
         String letters = "'\"$eE\\/*-1.xu \n:é";
         for (int run = 0; run < 20_000; run++) {

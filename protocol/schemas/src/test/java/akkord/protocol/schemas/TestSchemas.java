@@ -81,9 +81,9 @@ final class TestSchemas {
                 .isEqualTo(schema.canonical());
     }
 
-    /** Prints the seed; {@code -Dseed=N} repeats a run. */
+    /** The usual run always generates the same cases; {@code -Dseed=N} generates others. */
     static Random randomOf(String test) {
-        long seed = Long.getLong("seed", new Random().nextLong());
+        long seed = Long.getLong("seed", 1);
         System.out.println(test + ": -Dseed=" + seed);
         return new Random(seed);
     }

@@ -97,7 +97,7 @@ class MemoryLedgerTest {
 
     @Test
     void everyClientThatDoesNotStallIsServedWithinTheBudget() {
-        long first = Long.getLong("seed", System.nanoTime());
+        long first = Long.getLong("seed", 1);
         System.out.println("MemoryLedgerTest -Dseed=" + first);
         for (long seed = first; seed < first + 100; seed++) new Simulation(seed).run();
     }

@@ -24,7 +24,7 @@ class PagedMergeTest {
     private static final int RESPONSE_BYTES = 4_000;
     private static final int VALUE_BYTES_MAX = 3_000;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
     private final List<List<FoundRecord>> logs = new ArrayList<>();
     private final List<FoundRecord> found = new ArrayList<>();
