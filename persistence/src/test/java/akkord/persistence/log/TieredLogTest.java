@@ -49,9 +49,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -70,6 +72,7 @@ class TieredLogTest {
     Path folder;
 
     private final List<Runnable> downloads = new ArrayList<>();
+    private final Queue<CompletableFuture<Void>> started = new ConcurrentLinkedQueue<>();
     private final Random random = new Random(54);
     private final AtomicLong downloadedBytes = new AtomicLong();
     private boolean holdsDownloads;
@@ -101,7 +104,7 @@ class TieredLogTest {
         objects = new PartitionObjects(store, KEY, settings);
         Executor threads = task -> {
             if (holdsDownloads) downloads.add(task);
-            else CompletableFuture.runAsync(task);
+            else started.add(CompletableFuture.runAsync(task));
         };
         reads = new RemoteReads(
                 store,
@@ -124,6 +127,8 @@ class TieredLogTest {
 
     @AfterEach
     void close() throws IOException {
+        // A read-ahead would write into the folder while JUnit deletes it.
+        started.forEach(CompletableFuture::join);
         environment.close();
     }
 
