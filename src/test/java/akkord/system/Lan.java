@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
@@ -103,14 +104,19 @@ final class Lan implements AutoCloseable {
         heal();
     }
 
-    /** The node's TCP sockets whose other end is at that address, one a line. */
+    /**
+     * The node's open TCP sockets whose other end is at that address, one a line. Those that it has closed are left out: the kernel
+     * repeats their FIN for 100 seconds or more.
+     */
     String socketsTo(int node, String address) {
         List<String> command = new ArrayList<>(within(node));
-        command.addAll(List.of("ss", "--no-header", "--tcp", "--numeric", "dst", address));
+        command.addAll(List.of("ss", "--no-header", "--tcp", "--numeric", "--processes", "dst", address));
         return Akkord.run(new byte[0], new ProcessBuilder(command))
                 .succeeded()
                 .out()
-                .strip();
+                .lines()
+                .filter(socket -> socket.contains("users:"))
+                .collect(Collectors.joining("\n"));
     }
 
     private int lastByte(int node) {
