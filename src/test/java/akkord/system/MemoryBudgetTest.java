@@ -183,9 +183,10 @@ class MemoryBudgetTest {
     void connectionsBeyondTheBudgetAreRefusedButNotThoseOfAnotherNode() throws Exception {
         byte[] brokers = "GET /brokers HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII);
         int connections = 0;
-        while (status(brokers).equals(OK)) assertThat(++connections).isLessThan(1000);
+        String status;
+        while ((status = status(brokers)).equals(OK)) assertThat(++connections).isLessThan(1000);
         assertThat(connections).isGreaterThan(100);
-        assertThat(status(brokers)).isEqualTo(RETRY);
+        assertThat(status).isEqualTo(RETRY);
 
         // No other test makes node 2 fetch from node 1, so it opens a connection for this.
         assertThat(call(channel(cluster.node(2)), "Fetch/Fetch", fetch(0), FetchResponse.getDefaultInstance()))

@@ -234,11 +234,15 @@ class TieredStorageTest {
         Path away = Files.move(store, folder.resolve("away"));
         try {
             topic.write(150, 450);
+            // The warning below may also be left from a slow upload in an earlier test, so it does not prove the
+            // failure.
+            Eventually.holds("the partition shows the failure", PATIENCE, () -> node.run("topic", "describe", "patient")
+                    .succeeded()
+                    .out()
+                    .contains("failing: the folder " + store));
             RunningCluster.awaitTold(node, "has not uploaded segments of", "MiB free");
             assertThat(topic.offset(OffsetSpec.earliestLocal())).isEqualTo(localStart);
             assertThat(topic.keys(localStart)).isEqualTo(numbers((int) localStart, 450));
-            assertThat(node.run("topic", "describe", "patient").succeeded().out())
-                    .contains("failing: the folder " + store);
         } finally {
             Files.move(away, store);
         }
