@@ -1,6 +1,6 @@
 // Numbers and events that keep themselves up to date. A tab that is hidden asks the node nothing.
 import { call, stream } from './api.js';
-import { useEffect, useRef, useState } from './view.js';
+import { useEffect, useLayoutEffect, useRef, useState } from './view.js';
 
 const EVENTS_MAX = 1000;
 const RETRY_MS = 3000;
@@ -10,7 +10,8 @@ export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 export function useListener(target, event, listener) {
   const latest = useRef();
   latest.current = listener;
-  useEffect(() => {
+  // Before the paint, or a click on a button that is already visible could be lost.
+  useLayoutEffect(() => {
     const heard = (what) => latest.current(what);
     target.addEventListener(event, heard);
     return () => target.removeEventListener(event, heard);

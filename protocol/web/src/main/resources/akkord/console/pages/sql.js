@@ -3,7 +3,7 @@ import { stream } from '../core/api.js';
 import { count, duration, plural } from '../core/format.js';
 import { usePoll, useTask } from '../core/hooks.js';
 import { go, link } from '../core/place.js';
-import { html, useEffect, useRef, useState } from '../core/view.js';
+import { html, useLayoutEffect, useRef, useState } from '../core/view.js';
 import { Bar, Card, Figures, Heading } from '../parts/basics.js';
 import { isNumber, Plot } from '../parts/plot.js';
 import { Table } from '../parts/table.js';
@@ -94,7 +94,8 @@ export function Sql({ query }) {
   const mayRun = asked === statement || /^\s*(select|with|values|subscribe|show|describe)\b/i.test(statement);
   const result = useStatement(mayRun ? statement : '', turn, stopped === statement);
   const topics = usePoll('Topics/List', {}, 30000).data?.topics ?? [];
-  useEffect(() => {
+  // Before the paint: a later effect would overwrite text that has been entered meanwhile.
+  useLayoutEffect(() => {
     editor.current.value = statement;
   }, [statement]);
 
