@@ -87,7 +87,8 @@ def secured(cluster, nodes=1):
         "versions": [{"name": "v1", "served": True, "storage": True,
                       "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]})
     monitors = "/apis/monitoring.coreos.com/v1/namespaces/default/servicemonitors"
-    eventually("the API server knows ServiceMonitors", lambda: cluster.call("GET", monitors)[0] == 200)
+    eventually("the API server knows ServiceMonitors",
+               lambda: all(cluster.call("GET", path)[0] == 200 for path in [monitors, "/apis/monitoring.coreos.com/v1"]))
     cluster.helm("install", "safe", CHART, "--set", f"nodes={nodes},tls.secretName=tls,tls.clientAuth=required,scram.secretName=admin",
                  "--set", "clusterSecretName=shared,external.enabled=true,external.type=NodePort",
                  "--set", "serviceMonitor.enabled=true,serviceMonitor.basicAuthSecretName=admin")

@@ -162,7 +162,10 @@ class Cluster:
             if "deletionTimestamp" in metadata:
                 pod.deleted.set()
         elif "nodeName" not in manifest["spec"] and (self.runs_nodes or "job-name" in metadata["labels"]):
-            self.must("POST", f"{CORE}/pods/{metadata['name']}/binding", {"metadata": {"name": metadata["name"]}, "target": {"name": "machine"}})
+            status, text = self.call("POST", f"{CORE}/pods/{metadata['name']}/binding", {"metadata": {"name": metadata["name"]}, "target": {"name": "machine"}})
+            if status == 404:  # deleted since it was listed
+                return
+            assert status == 201, f"binding {metadata['name']}: {status} {text}"
             pod = self.pods[metadata["name"]] = Pod(self, manifest)
             self.write_hosts()
             threading.Thread(target=pod.live, daemon=True).start()
@@ -222,15 +225,15 @@ class Pod:
     def exec(self, *command, **options):
         return run(*self.inside(command), env=self.environment, **options)
 
-    def status_of(self, path, *options, scheme="http"):
-        return run("curl", "-sk", "-m", "3", "-o", "/dev/null", "-w", "%{http_code}", *options,
+    def status_of(self, path, *options, scheme="http", seconds=60):
+        return run("curl", "-sk", "-m", seconds, "-o", "/dev/null", "-w", "%{http_code}", *options,
                    f"{scheme}://{self.address}:8080{path}", check=False).stdout
 
     def probe(self):
         probe = self.container.get("readinessProbe", {})
         if "exec" in probe:
             return self.exec(*probe["exec"]["command"], check=False).returncode == 0
-        return "httpGet" in probe and self.status_of(probe["httpGet"]["path"], scheme=probe["httpGet"]["scheme"].lower()) == "200"
+        return "httpGet" in probe and self.status_of(probe["httpGet"]["path"], scheme=probe["httpGet"]["scheme"].lower(), seconds=3) == "200"
 
     def report(self, phase):
         now = time.strftime("%FT%TZ", time.gmtime())
