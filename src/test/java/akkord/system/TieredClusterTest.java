@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -41,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class TieredClusterTest {
 
+    private static final Pattern NO_UPLOAD_LAG = Pattern.compile(" 0 B +ok");
+
     @TempDir
     static Path folder;
 
@@ -48,6 +51,7 @@ class TieredClusterTest {
 
     @BeforeAll
     static void start() throws IOException {
+        Debian.needs("kcat", "/usr/bin/kcat");
         s3 = new SeaweedFs(folder.resolve("s3"));
     }
 
@@ -156,18 +160,27 @@ class TieredClusterTest {
                 topic.awaitRemoteBelow(2900);
 
                 assertThat(topic.keys(0)).isEqualTo(numbers(0, 3050));
-                Debian.needs("kcat", "/usr/bin/kcat");
                 String alive = cluster.others(leader).get(0).kafkaServer();
                 String keys = Ran.of(new ProcessBuilder(
                                 "kcat", "-b", alive, "-C", "-q", "-e", "-t", "history", "-o", "0", "-f", "%k\\n"))
                         .succeeded()
                         .out();
                 assertThat(keys.lines().map(Integer::valueOf).toList()).isEqualTo(numbers(0, 3050));
+                awaitNoPendingUpload(cluster.node(describe(topic).leader().id()));
                 uploaded = (int) topic.offset(OffsetSpec.earliestPendingUpload());
                 awaitManifestWith(uploaded);
             }
         }
         restoreOnEmptyDisks(uploaded);
+    }
+
+    private static void awaitNoPendingUpload(RunningNode leader) {
+        Eventually.holds("all closed segments are uploaded", PATIENCE, () -> {
+            String described =
+                    leader.run("topic", "describe", "history").succeeded().out();
+            if (!NO_UPLOAD_LAG.matcher(described).find()) throw new IllegalStateException(described);
+            return true;
+        });
     }
 
     private static void awaitManifestWith(int endOffset) throws IOException {
