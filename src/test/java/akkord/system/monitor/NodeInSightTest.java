@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** One node as Prometheus, a client of JMX and a browser see it. A group has read four of ten records, which are an hour old. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -47,6 +48,9 @@ class NodeInSightTest {
     private static final Duration AT_MOST = Duration.ofMinutes(2);
     private static final String GROUP = "a \"late\", back\\slashed\ngrüppe";
     private static final String TRAFFIC = "kafka_server_brokertopicmetrics_";
+
+    /** One test keeps a connection open for minutes, and another waits until there is none. */
+    private static final String KAFKA_CONNECTIONS = "the Kafka connections of the monitored node";
 
     @TempDir
     static Path folder;
@@ -93,6 +97,7 @@ class NodeInSightTest {
     }
 
     @Test
+    @ResourceLock(KAFKA_CONNECTIONS)
     void peopleWorkWithTheConsole() {
         String id = "billing/<b id=planted>";
         Map<String, Object> settings = Map.of(
@@ -191,6 +196,7 @@ class NodeInSightTest {
 
     /** Without these series the variables of Strimzi's and Confluent's dashboards stay empty, and so do all their panels. */
     @Test
+    @ResourceLock(KAFKA_CONNECTIONS)
     void theVariablesOfKafkasDashboardsHaveValues() {
         for (String query : List.of(
                 "kafka_server_kafkaserver_brokerstate == 3",
