@@ -64,6 +64,7 @@ public final class ConsumerCore<C> {
     private long sentMillis;
     private long leaseEndMillis = Long.MIN_VALUE;
     private boolean isClosing;
+    private boolean releasesHeld;
     private boolean hasEnded;
 
     /** @param joined completes when the keeper has accepted the consumer */
@@ -105,6 +106,11 @@ public final class ConsumerCore<C> {
         isClosing = true;
         prefetch = 0;
         enqueue(Kind.CLOSE, call);
+    }
+
+    /** Makes the close return the held messages as unused, including the one of a pull that is still under way. */
+    public void releaseHeldAtClose() {
+        releasesHeld = true;
     }
 
     /** Gives up, after a final refusal. Returns the incomplete calls. */
@@ -237,6 +243,7 @@ public final class ConsumerCore<C> {
             if (call.kind == Kind.SETTLE) add(settlements, call);
             if (call.kind == Kind.CLOSE) {
                 for (Offer offer : reading) Span.append(unused, offer.first());
+                if (releasesHeld) held.forEach(offset -> Span.append(unused, offset));
                 return Step.LEAVE;
             }
         }

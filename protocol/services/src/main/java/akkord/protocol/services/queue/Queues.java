@@ -23,6 +23,9 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Queues extends AutoCloseable {
 
+    /** Named in the POLICY_VIOLATION of a temporary queue that has reached the node's limit and not its own. No error code says that. */
+    String MEMORY_LIMIT = "akkord.temporary-queues.queue-size-max";
+
     /** A condition under which {@link #delete} proceeds. */
     enum Precondition {
         UNUSED,

@@ -29,4 +29,10 @@ public interface Subscription {
 
     /** Ends the consumer after the earlier calls, and requeues the messages that it still holds. May be called again. */
     CompletionStage<Void> close();
+
+    /**
+     * As {@link #close}, for a door that has settled every message that its client got. The remaining ones were still on their way to the
+     * door, so their deliveries do not count as failed.
+     */
+    CompletionStage<Void> closeAndRelease();
 }

@@ -113,6 +113,15 @@ final class DurableSubscription implements Subscription {
         return ended;
     }
 
+    @Override
+    public CompletionStage<Void> closeAndRelease() {
+        run(() -> {
+            if (!core.isClosing()) core.releaseHeldAtClose();
+            leave();
+        });
+        return ended;
+    }
+
     /** Ends the consumer, and tells the door why. */
     void cancel(Throwable reason) {
         run(() -> {

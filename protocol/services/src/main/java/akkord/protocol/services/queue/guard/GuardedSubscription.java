@@ -87,6 +87,12 @@ final class GuardedSubscription implements DeliveryListener, Subscription {
         return inner.join().close();
     }
 
+    @Override
+    public CompletionStage<Void> closeAndRelease() {
+        isOver = true;
+        return inner.join().closeAndRelease();
+    }
+
     private CompletionStage<Void> count(List<QueueDelivery> deliveries) {
         return guard.use(QuotaKind.CONSUMER_BYTE_RATE, () -> deliveries.stream()
                 .mapToLong(delivery -> delivery.message().sizeInBytes())

@@ -75,14 +75,24 @@ final class LinkedSubscription implements Subscription, HostLink.Receiver {
         return node.submit(this::unsubscribe);
     }
 
+    @Override
+    public CompletionStage<Void> closeAndRelease() {
+        return node.submit(() -> unsubscribe(Outcome.RELEASE));
+    }
+
     CompletableFuture<QueueFrame> setPrefetch(int prefetch) {
         return call(request(Kind.KIND_PREFETCH).setCount(prefetch));
     }
 
-    /** Never fails: if the queue or the link is gone, so is the consumer. */
     CompletableFuture<Void> unsubscribe() {
+        return unsubscribe(Outcome.REQUEUE);
+    }
+
+    /** Never fails: if the queue or the link is gone, so is the consumer. */
+    private CompletableFuture<Void> unsubscribe(Outcome ofHeld) {
         if (ended != null) return completedFuture(null);
-        CompletableFuture<QueueFrame> response = call(request(Kind.KIND_UNSUBSCRIBE));
+        CompletableFuture<QueueFrame> response =
+                call(request(Kind.KIND_UNSUBSCRIBE).setOutcome(ofHeld.name()));
         end(new RefusedException(ErrorCode.INVALID_RECORD_STATE, "this consumer of queue \"" + name + "\" is closed"));
         return response.handle((closed, gone) -> null);
     }

@@ -18,6 +18,7 @@ import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueDescription;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.proto.QueueProtos;
 import akkord.protocol.services.queue.temporary.core.MemoryQueue;
 import java.util.ArrayList;
@@ -136,7 +137,7 @@ final class QueueHost {
     /** Closes the consumers of a node whose stream has ended. */
     void close(Session session) {
         Map<Long, Hosted> consumers = Map.copyOf(session.queueByConsumer);
-        consumers.forEach((number, hosted) -> unsubscribe(hosted, new ConsumerKey(session, number)));
+        consumers.forEach((number, hosted) -> unsubscribe(hosted, new ConsumerKey(session, number), Outcome.REQUEUE));
         consumers.values().forEach(this::afterChange);
     }
 
@@ -214,7 +215,7 @@ final class QueueHost {
             case KIND_PREFETCH -> hosted.queue.prefetch(key, (int) request.getCount(), now);
             case KIND_PULL ->
                 hosted.queue.pull(key, now).ifPresent(message -> response.addMessages(QueueProtos.queued(message)));
-            case KIND_UNSUBSCRIBE -> unsubscribe(hosted, key);
+            case KIND_UNSUBSCRIBE -> unsubscribe(hosted, key, outcome(request));
             case KIND_WRITTEN -> hosted.queue.written(key);
             default -> throw malformed(request);
         }
@@ -235,8 +236,8 @@ final class QueueHost {
         if (hosted.queue.bytes() + bytes > settings.queueBytesMax())
             throw hosted.refusal(
                     ErrorCode.POLICY_VIOLATION,
-                    "is full: a temporary queue holds at most " + settings.queueBytesMax()
-                            + " bytes (akkord.temporary-queues.queue-size-max)");
+                    "is full: a temporary queue holds at most " + settings.queueBytesMax() + " bytes "
+                            + Queues.MEMORY_LIMIT);
         memory.check(hosted.queue.bytes(), bytes);
         hosted.queue.publish(messages, clock.getAsLong());
     }
@@ -252,9 +253,9 @@ final class QueueHost {
         key.session.queueByConsumer.put(key.number, hosted);
     }
 
-    private void unsubscribe(Hosted hosted, ConsumerKey key) {
+    private void unsubscribe(Hosted hosted, ConsumerKey key, Outcome ofHeld) {
         key.session.queueByConsumer.remove(key.number);
-        hosted.queue.unsubscribe(key, clock.getAsLong());
+        hosted.queue.unsubscribe(key, ofHeld, clock.getAsLong());
     }
 
     private long delete(Hosted hosted, QueueFrame request) {

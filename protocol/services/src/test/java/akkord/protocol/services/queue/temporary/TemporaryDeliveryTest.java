@@ -73,6 +73,16 @@ class TemporaryDeliveryTest extends QueueCalls {
     }
 
     @Test
+    void aCloseThatReleasesCountsNoFailure() {
+        Queues client = declared(temporary());
+        publish(client, "a");
+
+        nodes.await(consume(client, 1).subscription.closeAndRelease());
+
+        assertThat(consume(client, 1).last().failures()).isZero();
+    }
+
+    @Test
     void aSettlementThatNamesAnotherConsumersMessageSettlesNothing() {
         Queues client = declared(temporary());
         publish(client, "a", "b");

@@ -251,7 +251,7 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
 
     private void discharged(List<SentMessage> messages) {
         enlisted -= messages.size();
-        if (finished != null && enlisted == 0) held().consumer().close();
+        if (finished != null && enlisted == 0) held().consumer().closeAndRelease();
     }
 
     private CompletableFuture<Void> settle(long id, Outcome outcome) {
@@ -327,7 +327,7 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
         returnMessages(ending == Ending.BROKEN ? Outcome.REQUEUE : Outcome.RELEASE);
         CompletionStage<?> settled = updatePrefetch();
         if (enlisted == 0) {
-            CompletionStage<?> closed = held().consumer().close();
+            CompletionStage<?> closed = held().consumer().closeAndRelease();
             settled = settled.thenCombine(closed, (first, second) -> first);
         }
         written.complete(null);

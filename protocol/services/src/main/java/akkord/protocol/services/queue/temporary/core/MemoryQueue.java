@@ -188,13 +188,13 @@ public final class MemoryQueue<C> {
         updateAvailability(key, consumer);
     }
 
-    /** Requeues the messages that the consumer holds. */
-    public void unsubscribe(C key, long nowMillis) {
+    /** @param ofHeld the outcome of the messages that the consumer still holds */
+    public void unsubscribe(C key, Outcome ofHeld, long nowMillis) {
         Consumer consumer = consumer(key);
         prefetch(key, 0, nowMillis);
         consumers.remove(key);
         if (consumer.equals(exclusive)) exclusive = null;
-        consumer.held.values().forEach(message -> settle(message, Outcome.REQUEUE, nowMillis));
+        consumer.held.values().forEach(message -> settle(message, ofHeld, nowMillis));
         if (consumer.hasListened && options.autoDelete())
             isLeftByConsumers = consumers.values().stream().noneMatch(other -> other.hasListened);
     }

@@ -1,0 +1,51 @@
+package akkord.protocol.queue.consumer;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.offsets.Span;
+import akkord.protocol.queue.keeper.KeeperReply.Synced;
+import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.queue.keeper.Sync;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ConsumerCoreTest {
+
+    private static final long LEASE_MILLIS = 1_000;
+
+    private final ConsumerCore<String> core = new ConsumerCore<>("consumer", "process", 5, false, 0, "join");
+
+    @BeforeEach
+    void holdTheMessageSeven() {
+        core.answered(next(), new Synced(0, List.of(), LEASE_MILLIS), 0);
+        core.answered(next(), new Synced(1, List.of(new Offer(7, 1, 0)), LEASE_MILLIS), 0);
+        core.endRead(core.beginRead(0).size(), offset -> true, 0);
+    }
+
+    @Test
+    void aCloseLeavesTheHeldMessagesToFail() {
+        core.close("close");
+
+        assertThat(next().unused()).isEmpty();
+    }
+
+    @Test
+    void aCloseThatReleasesAlsoReturnsTheMessageOfAPullUnderWay() {
+        core.pull("pull");
+        Sync pull = next();
+        core.releaseHeldAtClose();
+        core.close("close");
+        core.answered(pull, new Synced(2, List.of(new Offer(8, 1, 0)), LEASE_MILLIS), 0);
+
+        Sync leave = next();
+
+        assertThat(leave.step()).isEqualTo(Sync.Step.LEAVE);
+        assertThat(leave.unused()).containsExactly(new Span(7, 2));
+    }
+
+    private Sync next() {
+        return requireNonNull(core.nextSync(0));
+    }
+}
