@@ -97,7 +97,7 @@ final class MessageRouting {
     }
 
     private CompletionStage<Void> unlessDeadLettered(String host, Endpoint to, Throwable failure) {
-        if (to.kind() != Endpoint.Kind.QUEUE || BrokerFailure.of(failure).kind() != BrokerFailure.Kind.FULL)
+        if (to.kind() != Endpoint.Kind.QUEUE || !BrokerFailure.of(failure).isAtMaximumLength())
             return failedFuture(failure);
         return queues.find(HostQueues.clusterName(host, to.name()))
                 .thenCompose(found -> found.filter(queue -> queue.options().overflow() == Overflow.REJECT_PUBLISH_DLX)

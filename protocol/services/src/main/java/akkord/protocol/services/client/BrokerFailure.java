@@ -1,5 +1,7 @@
 package akkord.protocol.services.client;
 
+import akkord.protocol.services.queue.Queues;
+
 /**
  * A failed call of {@code VirtualHost}, {@code Exchanges}, {@code Queues} or {@code Subscription} in the terms of AMQP.
  *
@@ -32,6 +34,11 @@ public record BrokerFailure(Kind kind, String message) {
     public static BrokerFailure of(Throwable failure) {
         CallFailure call = CallFailure.of(failure);
         return new BrokerFailure(kind(call), call.getMessage());
+    }
+
+    /** Whether the queue is {@link Kind#FULL} by its own maximum length, so that its overflow option has applied. */
+    public boolean isAtMaximumLength() {
+        return kind == Kind.FULL && !message.endsWith(Queues.MEMORY_LIMIT);
     }
 
     private static Kind kind(CallFailure call) {

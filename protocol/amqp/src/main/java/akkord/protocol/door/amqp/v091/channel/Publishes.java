@@ -31,9 +31,6 @@ final class Publishes {
 
     private static final Logger LOG = LoggerFactory.getLogger(Publishes.class);
 
-    /** The setting that the refusal of a temporary queue names when the node's limit, not the queue's, is reached. */
-    private static final String TEMPORARY_QUEUE_LIMIT = "akkord.temporary-queues.queue-size-max";
-
     /** @param mandatory the command, if the message must be returned when it is unroutable */
     private record InFlight(
             CompletableFuture<Routed> result,
@@ -115,7 +112,7 @@ final class Publishes {
                 failure.kind() == BrokerFailure.Kind.UNAVAILABLE || failure.kind() == BrokerFailure.Kind.INTERNAL;
         if (channel.state().mode() == ChannelState.Mode.CONFIRM && (isFull || mayPass)) return;
         if (!isFull) throw error;
-        if (!failure.message().contains(TEMPORARY_QUEUE_LIMIT)) return;
+        if (failure.isAtMaximumLength()) return;
         if (isToDefaultExchange) throw error;
         if (!hasWarned) LOG.warn("dropping messages of an AMQP publisher without confirms: {}", error.getMessage());
         hasWarned = true;
