@@ -38,7 +38,7 @@ public record BrokerFailure(Kind kind, String message) {
 
     /** Whether the queue is {@link Kind#FULL} by its own maximum length, so that its overflow option has applied. */
     public boolean isAtMaximumLength() {
-        return kind == Kind.FULL && !message.endsWith(Queues.MEMORY_LIMIT);
+        return kind == Kind.FULL && !message.contains(Queues.MEMORY_LIMIT);
     }
 
     private static Kind kind(CallFailure call) {
