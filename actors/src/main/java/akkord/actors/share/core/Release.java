@@ -30,6 +30,7 @@ final class Release {
     /** Ends a failed delivery: makes the range available, or archives it at the delivery limit. */
     void release(InFlightRange range, Changes changes) {
         if (range.deliveries() < limits.get().deliveriesMax()) changes.available(range);
+        else if (limits.get().redeliversForever()) changes.available(range.undelivered());
         else changes.giveUp(range, Cause.DELIVERED_TOO_OFTEN);
     }
 

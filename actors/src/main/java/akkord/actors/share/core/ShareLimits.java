@@ -1,5 +1,7 @@
 package akkord.actors.share.core;
 
+import akkord.protocol.share.SubscriptionGroups;
+
 /**
  * A group's limits for its share-partitions.
  *
@@ -57,6 +59,11 @@ public record ShareLimits(
      */
     int carefulFrom() {
         return Math.max(2, (deliveriesMax + 1) / 2);
+    }
+
+    /** A subscription's records are never given up. Their count stops at the greatest one that Kafka's protocol can carry. */
+    boolean redeliversForever() {
+        return deliveriesMax == SubscriptionGroups.DELIVERIES_MAX;
     }
 
     boolean isLastDelivery(int deliveriesBefore) {

@@ -13,6 +13,7 @@ import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareCommand.Acquire;
 import akkord.protocol.share.ShareReply;
 import akkord.protocol.share.ShareReply.State;
+import akkord.protocol.share.SubscriptionGroups;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -379,6 +380,18 @@ class ShareCoreTest {
         assertThat(share.acknowledge("a", 3, 4, ACCEPT)).isEqualTo(INVALID_REQUEST);
         share.failOver();
         assertThat(share.state().startOffset()).isEqualTo(State.NEVER_READ);
+    }
+
+    @Test
+    void aSubscriptionNeverGivesUpARecord() {
+        share.limits = ShareHand.limits(100, SubscriptionGroups.DELIVERIES_MAX, 8);
+        for (int time = 0; time < SubscriptionGroups.DELIVERIES_MAX + 2; time++) {
+            share.acquire("a", 1);
+            share.releaseAll("a");
+        }
+
+        assertThat(share.givenUp).isEmpty();
+        assertThat(share.acquire("a", 1)).isEqualTo("0..0 x32767");
     }
 
     @Test
