@@ -12,6 +12,7 @@ import akkord.protocol.grpc.v1.QueueFrame.Kind;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryListener;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -125,11 +126,26 @@ final class ConnectionAccess implements Queues {
     /** Fails as for an unknown queue if another queue has the name by now. */
     CompletionStage<Void> publish(String name, Instance queue, List<QueueMessage> messages) {
         return publish(name, messages, (target, request) -> {
-            boolean isOther = target.link().node() != queue.node()
-                    || (target.queueId() != 0 && target.queueId() != queue.number());
-            if (isOther) return failedFuture(new RefusedException(QueueHost.unknown(name)));
-            return target.link().call(request.setQueueId(queue.number()), owner);
-        });
+                    boolean isOther = target.link().node() != queue.node()
+                            || (target.queueId() != 0 && target.queueId() != queue.number());
+                    if (isOther) return failedFuture(new RefusedException(QueueHost.unknown(name)));
+                    return target.link().call(request.setQueueId(queue.number()), owner);
+                })
+                .exceptionallyCompose(failure -> failedFuture(asFullIfUsedUp(name, failure)));
+    }
+
+    /**
+     * After a retriable refusal a message is repeated for all destinations of its exchange. While stalled subscribers hold the memory, the
+     * other destinations would get copies without end.
+     */
+    private static Throwable asFullIfUsedUp(String name, Throwable failure) {
+        return GrpcStatuses.cause(failure) instanceof RefusedException refused
+                        && refused.refusal().message().equals(HostMemory.USED_UP)
+                ? new RefusedException(
+                        ErrorCode.POLICY_VIOLATION,
+                        "the queue \"" + name + "\" is full: the temporary queues of its node have used up their memory"
+                                + " (akkord.memory, akkord.temporary-queues.queue-size-max)")
+                : failure;
     }
 
     /** Has the queue's node report its deletion. Fails for another connection's exclusive queue. */

@@ -9,6 +9,10 @@ import akkord.protocol.memory.core.Pool;
 /** Counts a node's temporary queues in its memory budget. A few large queues cannot shut out the small ones, such as reply queues. */
 final class HostMemory {
 
+    /** The refusal when the queues themselves hold the memory. That lasts for as long as their consumers do not read. */
+    static final String USED_UP =
+            "the memory for temporary queues is used up on the queue's node (akkord.memory); try again";
+
     private final MemoryBudget budget;
     private final MemoryAccount account;
     private final long smallQueueBytesMax;
@@ -23,13 +27,13 @@ final class HostMemory {
     /** @throws RefusedException as retriable, if a queue that holds {@code queueBytes} may not take {@code more} now */
     void check(long queueBytes, long more) {
         long poolBytes = budget.limits().max(Pool.TEMPORARY_QUEUES);
-        boolean fits = queueBytes + more <= smallQueueBytesMax
-                ? bytes + more <= poolBytes
-                : bytes + more <= poolBytes / 4 * 3 && more <= budget.available(Pool.TEMPORARY_QUEUES);
-        if (!fits)
+        boolean isSmall = queueBytes + more <= smallQueueBytesMax;
+        if (bytes + more > (isSmall ? poolBytes : poolBytes / 4 * 3))
+            throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, USED_UP);
+        if (!isSmall && more > budget.available(Pool.TEMPORARY_QUEUES))
             throw new RefusedException(
                     ErrorCode.LEADER_NOT_AVAILABLE,
-                    "the memory for temporary queues is used up on the queue's node (akkord.memory); try again");
+                    "the memory for clients is used up on the queue's node (akkord.memory); try again");
     }
 
     /** @param change negative to release */

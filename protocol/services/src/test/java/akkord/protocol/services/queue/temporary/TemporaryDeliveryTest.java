@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.exchange.Instance;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.MessageHeaders;
@@ -301,6 +302,20 @@ class TemporaryDeliveryTest extends QueueCalls {
                 ErrorCode.MESSAGE_TOO_LARGE,
                 "at most");
         nodes.await(client.publish("replies", List.of(message("still fits"))));
+    }
+
+    @Test
+    void aBoundQueueIsFullWhenBacklogsHaveTakenTheMemoryOfItsNode() {
+        List<QueueMessage> large = List.of(message("x".repeat(250 << 10)));
+        ConnectionAccess client = nodes.connect(2);
+        for (String name : List.of("first", "second", "third", "bound"))
+            nodes.await(nodes.connect(1).declare(name, temporary().build()));
+        for (String name : List.of("first", "second", "third")) nodes.await(client.publish(name, large));
+
+        Instance bound = nodes.await(client.instanceToBind("bound"));
+
+        assertRefused(client.publish("bound", bound, large), ErrorCode.POLICY_VIOLATION, "is full");
+        nodes.await(client.publish("bound", bound, List.of(message("still fits"))));
     }
 
     @Test
