@@ -22,9 +22,13 @@ import akkord.protocol.memory.core.Pool;
 import akkord.protocol.share.AckType;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeMap;
 
 /**
  * One member of a share group, on a Consume stream. It counts the records of a response in the memory budget
@@ -32,6 +36,11 @@ import java.util.Queue;
  * member's records to its group.
  */
 final class QueueConsumer {
+
+    private static final Comparator<Acknowledgement> BY_POSITION = Comparator.comparingLong(
+                    Acknowledgement::firstOffset)
+            .thenComparingInt(each -> each.partition().partition())
+            .thenComparing(each -> each.partition().topic());
 
     private final SharedKillSwitch eviction = KillSwitches.shared("queue");
     private final MemoryAccount account;
@@ -111,7 +120,7 @@ final class QueueConsumer {
 
     private static ConsumeRequest request(List<Acknowledgement> acknowledgements) {
         AcknowledgeRecords.Builder request = AcknowledgeRecords.newBuilder();
-        for (Acknowledgement each : acknowledgements)
+        for (Acknowledgement each : ascending(acknowledgements))
             request.addRangesBuilder()
                     .setTopic(each.partition().topic())
                     .setPartition(each.partition().partition())
@@ -119,6 +128,16 @@ final class QueueConsumer {
                     .setLastOffset(each.lastOffset())
                     .setOutcome(outcome(each.type()));
         return ConsumeRequest.newBuilder().setAcknowledge(request).build();
+    }
+
+    /**
+     * The service refuses a whole request whose ranges do not ascend, and released records are delivered again after later ones. Of a record
+     * that was delivered twice, the last outcome counts.
+     */
+    private static Collection<Acknowledgement> ascending(List<Acknowledgement> acknowledgements) {
+        Map<Acknowledgement, Acknowledgement> sorted = new TreeMap<>(BY_POSITION);
+        for (Acknowledgement each : acknowledgements) sorted.put(each, each);
+        return sorted.values();
     }
 
     private static Outcome outcome(AckType type) {

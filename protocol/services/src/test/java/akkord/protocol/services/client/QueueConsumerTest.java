@@ -6,6 +6,10 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.stream.javadsl.Source;
 import akka.stream.testkit.TestSubscriber;
 import akka.stream.testkit.javadsl.TestSink;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.AcknowledgeRecords;
+import akkord.protocol.grpc.v1.AcknowledgedRange;
+import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.ConsumeResponse;
 import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.Delivered;
@@ -13,10 +17,14 @@ import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.share.AckType;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +60,27 @@ class QueueConsumerTest {
 
         KIT.createTestProbe().awaitAssert(Duration.ofSeconds(60), () -> assertThat(memory.held(Pool.IN_FLIGHT))
                 .isZero());
+    }
+
+    @Test
+    void theAcknowledgementsOfRedeliveredRecordsAreSentInAscendingOrderAndOnce() throws Exception {
+        CompletableFuture<AcknowledgeRecords> sent = new CompletableFuture<>();
+        Consumer service =
+                requests -> requests.filter(ConsumeRequest::hasAcknowledge).map(request -> {
+                    sent.complete(request.getAcknowledge());
+                    return ConsumeResponse.getDefaultInstance();
+                });
+        List<Acknowledgement> inOrderOfDelivery = LongStream.of(7, 8, 2, 7)
+                .mapToObj(offset -> new Acknowledgement(new TopicPartition("t", 0), offset, offset, AckType.ACCEPT))
+                .toList();
+
+        Source.single(inOrderOfDelivery)
+                .via(QueueConsumer.flow(service, JoinConsumers.getDefaultInstance(), memory))
+                .run(KIT.system());
+
+        assertThat(sent.get(60, TimeUnit.SECONDS).getRangesList())
+                .extracting(AcknowledgedRange::getFirstOffset)
+                .containsExactly(2L, 7L, 8L);
     }
 
     private TestSubscriber.Probe<QueueEvent> consumeTwoRecords() {
