@@ -86,7 +86,8 @@ final class TopicWriter {
     /** A batch that is refused for the content of a record is repeated one by one, so that only that record fails. */
     private CompletionStage<?> write(String topic, List<Call> batch, Publisher publisher) {
         return publisher
-                .publishReserved(topic, batch.stream().map(Call::record).toList())
+                .publishReservedToExisting(
+                        topic, batch.stream().map(Call::record).toList())
                 .handle((receipt, failure) -> {
                     CompletionStage<?> repeated = CompletableFuture.completedFuture(null);
                     for (int index = 0; index < batch.size(); index++) {

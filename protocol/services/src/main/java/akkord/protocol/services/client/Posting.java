@@ -15,8 +15,12 @@ final class Posting {
     private final List<ProduceRequest> requests;
     private final int[] requestOf;
 
-    /** A record without a partition may go to any, so it keeps its order relative to all records that name one. */
-    Posting(String topic, List<PostedRecord> records) {
+    /**
+     * A record without a partition may go to any, so it keeps its order relative to all records that name one.
+     *
+     * @param template has the fields that all requests share
+     */
+    Posting(ProduceRequest template, List<PostedRecord> records) {
         List<ProduceRequest.Builder> all = new ArrayList<>();
         Map<OptionalInt, Integer> open = new HashMap<>();
         requestOf = new int[records.size()];
@@ -25,7 +29,7 @@ final class Posting {
             if (i > 0 && records.get(i - 1).partition().isPresent() != partition.isPresent()) open = new HashMap<>();
             requestOf[i] = open.computeIfAbsent(partition, first -> all.size());
             if (requestOf[i] == all.size()) {
-                all.add(ProduceRequest.newBuilder().setTopic(topic));
+                all.add(template.toBuilder());
                 partition.ifPresent(all.get(requestOf[i])::setPartition);
             }
             all.get(requestOf[i]).addRecords(records.get(i).record());

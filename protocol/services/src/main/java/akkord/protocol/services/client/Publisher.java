@@ -2,6 +2,7 @@ package akkord.protocol.services.client;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
@@ -61,8 +62,22 @@ public final class Publisher implements AutoCloseable {
 
     /** As {@link #publish}, for a door that reserved the records' memory before it decoded them. */
     public CompletionStage<Receipt> publishReserved(String topic, List<PostedRecord> records) {
+        return post(ProduceRequest.newBuilder().setTopic(topic).build(), records);
+    }
+
+    /** As {@link #publishReserved}, but a missing topic is never created. */
+    public CompletionStage<Receipt> publishReservedToExisting(String topic, List<PostedRecord> records) {
+        return post(
+                ProduceRequest.newBuilder()
+                        .setTopic(topic)
+                        .setExistingTopic(true)
+                        .build(),
+                records);
+    }
+
+    private CompletionStage<Receipt> post(ProduceRequest template, List<PostedRecord> records) {
         try {
-            return producers.counted(elements(records), () -> write(new Posting(topic, records)));
+            return producers.counted(elements(records), () -> write(new Posting(template, records)));
         } catch (RuntimeException refused) {
             return failedFuture(refused);
         }
