@@ -83,7 +83,21 @@ final class MessageRouting {
      */
     List<CopyPacer.Copy> route(
             String host, String exchange, QueueMessage sent, List<String> moreKeys, Predicate<Endpoint> skips) {
-        return route(host, exchange, sent, moreKeys, skips, (to, message) -> append(host, to, message));
+        return route(host, exchange, sent, moreKeys, skips, (to, message) -> {
+            CompletionStage<Void> written = append(host, to, message);
+            return to.endpoint().kind() == Endpoint.Kind.TOPIC
+                    ? written.exceptionallyCompose(MessageRouting::notAsFull)
+                    : written;
+        });
+    }
+
+    /** A mirrored topic refuses with the code of a full queue, at which a publisher without confirms would lose messages silently. */
+    private static CompletionStage<Void> notAsFull(Throwable failure) {
+        BrokerFailure why = BrokerFailure.of(failure);
+        return failedFuture(
+                why.kind() == BrokerFailure.Kind.FULL
+                        ? new RefusedException(ErrorCode.INVALID_CONFIG, why.message())
+                        : failure);
     }
 
     /**
