@@ -113,6 +113,9 @@ final class TopicForwarder {
 
     /** A record that the exchange itself has written to the topic does not return to it. */
     private CompletionStage<Routed> publish(FetchedRecord record) {
+        // The group reads by name, so until the binding is removed it also gets the records of a new topic.
+        if (!Objects.requireNonNull(link.instance())
+                .existsIn(broker.context.metadata().image())) return completedFuture(Routed.UNROUTABLE);
         List<RecordHeader> headers = new ArrayList<>();
         record.getHeadersList()
                 .forEach(header -> headers.add(
