@@ -16,13 +16,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.exchange.Binding;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
+import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.DeleteTopicRequest;
+import akkord.protocol.grpc.v1.GroupSummary;
+import akkord.protocol.grpc.v1.Groups;
+import akkord.protocol.grpc.v1.ListGroupsRequest;
+import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.queue.Deaths;
+import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.queue.field.FieldTable;
 import akkord.protocol.queue.field.MessageFields;
 import akkord.protocol.queue.field.Property;
 import akkord.protocol.queue.field.QueueArguments;
+import akkord.protocol.services.client.PostedRecord;
+import akkord.protocol.services.client.Publisher;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueMessage;
@@ -31,8 +42,10 @@ import akkord.system.Eventually;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -312,6 +325,65 @@ class ExchangesTest {
     }
 
     @Test
+    void aRecordIsForwardedAlthoughItsProducerHasCopiedTheHeaderOfTheExchange() {
+        client.exchange("pipeline", DIRECT);
+        client.bind("pipeline", client.queue("pipeline-results", false, PLAIN), "done");
+        client.bind(Endpoint.exchange("pipeline"), createTopic("pipeline-in"), "to do");
+        client.bind(createTopic("pipeline-out"), Endpoint.exchange("pipeline"), "done");
+
+        produce("pipeline-out", "with the header", Map.of(MessageHeaders.EXCHANGE, "pipeline"));
+        produce("pipeline-out", "last", Map.of());
+
+        assertThat(forwardedUntilLast("pipeline-results")).containsExactly("with the header", "last");
+    }
+
+    @Test
+    void aRecordDoesNotReturnToASecondExchangeThatHasWrittenIt() {
+        client.exchange("echo-outer", FANOUT);
+        client.exchange("echo-inner", FANOUT);
+        client.bind(Endpoint.exchange("echo-outer"), Endpoint.exchange("echo-inner"), "");
+        client.bind("echo-inner", client.queue("echoes", false, PLAIN), "");
+        client.bind(Endpoint.exchange("echo-inner"), createTopic("echo-log"), "");
+        client.bind(Endpoint.topic("echo-log"), Endpoint.exchange("echo-inner"), "");
+
+        client.publish("echo-outer", "", "once");
+        produce("echo-log", "last", Map.of());
+
+        assertThat(forwardedUntilLast("echoes")).containsExactly("once", "last");
+    }
+
+    @Test
+    void aRecordOfANewTopicIsNotForwardedByTheBindingOfADeletedOne() {
+        client.exchange("renewed", FANOUT);
+        client.bind("renewed", client.queue("renewed-records", false, PLAIN), "");
+        List<String> otherGroups = groups();
+        client.bind(createTopic("renewed-log"), Endpoint.exchange("renewed"), "");
+
+        deleteTopic("renewed-log");
+        createTopic("renewed-log");
+        produce("renewed-log", "not bound", Map.of());
+        Eventually.holds("the binding's group is deleted", WITHIN, () -> otherGroups.containsAll(groups()));
+
+        assertThat(client.ready("renewed-records")).isEmpty();
+    }
+
+    @Test
+    void messagesInFlightDoNotCreateADeletedTopicAgain() {
+        client.exchange("doomed", FANOUT);
+        client.bind(Endpoint.exchange("doomed"), createTopic("doomed-log"), "");
+        QueueMessage batchOfItsOwn = message("", "x".repeat(70 << 10), PLAIN);
+        List<CompletionStage<Routed>> inFlight = new ArrayList<>();
+        for (int count = 0; count < 200; count++) inFlight.add(client.host.publish("doomed", batchOfItsOwn));
+
+        deleteTopic("doomed-log");
+        inFlight.forEach(Inbox::await);
+
+        assertThat(await(node.logIn("admin").topics().list()))
+                .extracting(TopicSummary::getName)
+                .doesNotContain("doomed-log");
+    }
+
+    @Test
     void aRestartKeepsTheBindingsOfDurableQueuesAndDropsThoseOfTemporaryOnes() {
         client.exchange("lasting", FANOUT);
         await(client.exchanges.declare(new Exchange("passing", FANOUT, true, true, false, FieldTable.EMPTY)));
@@ -325,6 +397,45 @@ class ExchangesTest {
         assertThat(client.publish("lasting", "", "after")).isEqualTo(Routed.STORED);
         assertThat(client.ready("lasting")).containsExactly("after");
         awaitDeletionOf("passing");
+    }
+
+    private List<String> forwardedUntilLast(String queue) {
+        Eventually.holds("the last record is forwarded", WITHIN, () -> client.ready(queue)
+                .contains("last"));
+        return client.ready(queue);
+    }
+
+    private static Topics topics() {
+        return node.logIn("admin").service(Topics.class);
+    }
+
+    private static Endpoint createTopic(String name) {
+        await(topics().create(CreateTopicRequest.newBuilder()
+                .setName(name)
+                .setPartitions(1)
+                .build()));
+        return Endpoint.topic(name);
+    }
+
+    private static void deleteTopic(String name) {
+        await(topics().delete(DeleteTopicRequest.newBuilder().setName(name).build()));
+    }
+
+    private static List<String> groups() {
+        return await(node.logIn("admin").service(Groups.class).list(ListGroupsRequest.getDefaultInstance()))
+                .getGroupsList()
+                .stream()
+                .map(GroupSummary::getName)
+                .toList();
+    }
+
+    private static void produce(String topic, String value, Map<String, String> headers) {
+        NewRecord.Builder record = NewRecord.newBuilder().setValue(ByteString.copyFromUtf8(value));
+        headers.forEach(
+                (name, text) -> record.addHeadersBuilder().setName(name).setValue(ByteString.copyFromUtf8(text)));
+        try (Publisher publisher = node.logIn("admin").publisher()) {
+            await(publisher.publish(topic, List.of(PostedRecord.anywhere(record.build()))));
+        }
     }
 
     private void awaitDeletionOf(String exchange) {

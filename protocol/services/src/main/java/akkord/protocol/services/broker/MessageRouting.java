@@ -21,12 +21,14 @@ import akkord.protocol.services.broker.core.Destination;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.queue.DeadLetter;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,6 +148,27 @@ final class MessageRouting {
                 image.topic(exchange).ifPresent(topic -> copies.add(() -> appendForSubscribers(topic, message)));
         }
         return copies;
+    }
+
+    /**
+     * Whether a record has come into the topic through the exchange. The record's header alone does not show that: it names only the first
+     * exchange, and stream processors and mirrors copy it to other topics.
+     */
+    boolean hasWritten(String host, String exchange, String topic, QueueMessage record) {
+        String first =
+                MessageHeaders.text(record.headers(), MessageHeaders.EXCHANGE).orElse(Exchange.DEFAULT);
+        if (first.equals(Exchange.DEFAULT)) return false;
+        List<String> keys = new ArrayList<>(DeadLetter.copyKeys(record));
+        keys.add(record.key() == null ? "" : record.key().toStringUtf8());
+        Supplier<Map<String, @Nullable Object>> headers =
+                Suppliers.memoize(() -> MessageFields.of(record.headers()).headers());
+        Set<String> visited = new HashSet<>(2);
+        Set<Destination> destinations =
+                topology.read(router -> router.route(host, first, keys, headers, instance -> true, visited));
+        boolean isOwnTopic = host.equals(QueueName.DEFAULT_HOST) && WITH_TOPIC.contains(first) && first.equals(topic);
+        return visited.contains(exchange)
+                && (isOwnTopic
+                        || destinations.stream().map(Destination::endpoint).anyMatch(Endpoint.topic(topic)::equals));
     }
 
     /** Fails if a copy has failed, once all have completed. */

@@ -120,9 +120,6 @@ final class TopicForwarder {
         record.getHeadersList()
                 .forEach(header -> headers.add(
                         new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null)));
-        if (MessageHeaders.text(headers, MessageHeaders.EXCHANGE)
-                .filter(exchange::equals)
-                .isPresent()) return completedFuture(Routed.UNROUTABLE);
         String path = MessageHeaders.text(headers, PATH_HEADER)
                 .map(earlier -> earlier + "," + topic)
                 .orElse(topic);
@@ -134,6 +131,7 @@ final class TopicForwarder {
                         : ByteString.copyFromUtf8(link.binding().key()),
                 record.getValue(),
                 headers);
+        if (broker.routing.hasWritten(link.host(), exchange, topic, message)) return completedFuture(Routed.UNROUTABLE);
         return broker.forward(
                 link.host(),
                 exchange,

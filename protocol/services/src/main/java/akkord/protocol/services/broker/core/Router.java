@@ -52,8 +52,18 @@ public final class Router {
             List<String> keys,
             Supplier<Map<String, @Nullable Object>> headers,
             Predicate<Instance> exists) {
+        return route(host, exchange, keys, headers, exists, new HashSet<>(2));
+    }
+
+    /** @param visited empty; gets the exchanges that the message passes */
+    public Set<Destination> route(
+            String host,
+            String exchange,
+            List<String> keys,
+            Supplier<Map<String, @Nullable Object>> headers,
+            Predicate<Instance> exists,
+            Set<String> visited) {
         Set<Destination> destinations = new LinkedHashSet<>(2);
-        Set<String> visited = new HashSet<>(2);
         Deque<String> next = new ArrayDeque<>(1);
         List<Link> matched = new ArrayList<>(1);
         for (String name = exchange; name != null; name = next.poll()) {
