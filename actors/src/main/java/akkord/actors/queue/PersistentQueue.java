@@ -161,7 +161,9 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         LOG.warn(
                 "the dead letters of queue {} cannot be copied to {} now, and wait: {}",
                 config.name(),
-                config.options().deadLetterQueue(),
+                config.options().deadLetterExchange() == null
+                        ? config.options().deadLetterQueue()
+                        : "the exchange '" + config.options().deadLetterExchange() + "'",
                 (failure.getCause() == null ? failure : failure.getCause()).getMessage());
     }
 
