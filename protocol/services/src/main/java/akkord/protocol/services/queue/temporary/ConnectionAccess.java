@@ -144,7 +144,7 @@ final class ConnectionAccess implements Queues {
                 ? new RefusedException(
                         ErrorCode.POLICY_VIOLATION,
                         "the queue \"" + name + "\" is full: the temporary queues of its node have used up their memory"
-                                + " (akkord.memory, akkord.temporary-queues.queue-size-max)")
+                                + " (akkord.memory, " + MEMORY_LIMIT + ")")
                 : failure;
     }
 

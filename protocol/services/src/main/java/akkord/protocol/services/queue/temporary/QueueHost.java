@@ -236,7 +236,8 @@ final class QueueHost {
         if (hosted.queue.bytes() + bytes > settings.queueBytesMax())
             throw hosted.refusal(
                     ErrorCode.POLICY_VIOLATION,
-                    "is full: a temporary queue holds at most " + settings.queueBytesMax() + " bytes (" + Queues.MEMORY_LIMIT + ")");
+                    "is full: a temporary queue holds at most " + settings.queueBytesMax() + " bytes ("
+                            + Queues.MEMORY_LIMIT + ")");
         memory.check(hosted.queue.bytes(), bytes);
         hosted.queue.publish(messages, clock.getAsLong());
     }
