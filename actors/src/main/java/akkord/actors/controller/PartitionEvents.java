@@ -61,10 +61,16 @@ final class PartitionEvents {
             return !new HashSet<>(before.inSyncReplicas()).equals(new HashSet<>(after.inSyncReplicas()));
         }
 
-        boolean isUnclean(int lacking) {
-            boolean hadAll = before.inSyncReplicas().contains(after.leader())
+        boolean isUnclean(Cause cause) {
+            // A new replica can join the in-sync replicas, end its move and take over from a running leader in one
+            // change.
+            boolean hasCaughtUp = before.hasLeader()
+                    && before.leader() != cause.gone()
+                    && before.addingReplicas().contains(after.leader());
+            boolean hadAll = hasCaughtUp
+                    || before.inSyncReplicas().contains(after.leader())
                     || before.eligibleLeaderReplicas().contains(after.leader());
-            return isElection() && (!hadAll || after.leader() == lacking);
+            return isElection() && (!hadAll || after.leader() == cause.lacking());
         }
     }
 
@@ -139,7 +145,7 @@ final class PartitionEvents {
         PartitionImage after = change.after();
         Map<String, String> leader = Map.of("leader", Integer.toString(after.leader()));
         List<Line> lines = new ArrayList<>();
-        if (change.isUnclean(cause.lacking()))
+        if (change.isUnclean(cause))
             lines.add(new Line(
                     "leader-elected-uncleanly",
                     "",

@@ -6,11 +6,18 @@ import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akkord.actors.controller.ControllerEvent.NodeStatusChanged;
 import akkord.actors.controller.PartitionEvents.Cause;
+import akkord.protocol.controller.ControllerCommand.AlterPartitions;
+import akkord.protocol.controller.ControllerCommand.AlterReassignments;
+import akkord.protocol.controller.ControllerCommand.InSyncMember;
+import akkord.protocol.controller.ControllerCommand.IsrChange;
 import akkord.protocol.controller.ControllerCommand.NewTopic;
+import akkord.protocol.controller.ControllerCommand.Reassignment;
 import akkord.protocol.controller.ControllerCommand.ReportNodeStatus;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.event.ClusterEvent;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.metadata.PartitionImage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -156,6 +163,27 @@ class DecisionEventsTest {
         report(1, NodeStatus.DOWN, 0);
         register("b.2", "some");
         assertThat(lines).contains(unclean + "node 1 joined again");
+    }
+
+    @Test
+    void aReplicaThatEndsItsMoveByCatchingUpIsElectedCleanly() {
+        create("moved", 1, 1);
+        cluster.decide(new AlterReassignments(
+                List.of(new Reassignment(new TopicPartition("moved", 0), List.of(2))), CoreHarness.nobody()));
+        ControllerState before = cluster.state;
+        PartitionImage moving = cluster.partition("moved", 0);
+        List<InSyncMember> both = List.of(
+                new InSyncMember(1, before.existingNode(1).epoch()),
+                new InSyncMember(2, before.existingNode(2).epoch()));
+        IsrChange caughtUp = new IsrChange(
+                before.existingTopic("moved").id(), 0, moving.leaderEpoch(), moving.partitionEpoch(), both, 1);
+
+        cluster.decide(new AlterPartitions(1, before.existingNode(1).epoch(), List.of(caughtUp), CoreHarness.nobody()));
+        story.tell(cluster.journal.get(cluster.journal.size() - 1), before);
+
+        assertThat(lines)
+                .anyMatch(line -> line.startsWith("leader of moved-0 is node 2"))
+                .noneMatch(line -> line.contains("may lack acknowledged records"));
     }
 
     private void register(String incarnation, String recordsId) {
