@@ -16,6 +16,7 @@ import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.broker.core.Router;
+import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.Routed;
@@ -24,6 +25,7 @@ import akkord.protocol.services.queue.DeadLetter;
 import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
+import io.grpc.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -101,16 +103,15 @@ public final class Broker implements ExchangeAccess {
     }
 
     /**
-     * Publishes for the node itself. With several destinations only a retriable failure counts, because the caller then repeats the message
-     * for all of them.
+     * Publishes for the node itself. Of several destinations, one that is full or refuses the message is left out, because after a failure
+     * the caller repeats the message for all of them.
      */
     CompletionStage<Routed> forward(
             String host, String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
         return topology.whenCurrent(() ->
                         pacer.add(message, () -> routing.routeForwarded(host, exchange, message, moreKeys, skips)))
                 .thenCompose(copies -> {
-                    if (copies.size() > 1)
-                        copies.replaceAll(copy -> copy.exceptionallyCompose(this::droppedUnlessRetriable));
+                    if (copies.size() > 1) copies.replaceAll(copy -> copy.exceptionallyCompose(this::droppedIfRefused));
                     return MessageRouting.all(copies);
                 });
     }
@@ -160,8 +161,14 @@ public final class Broker implements ExchangeAccess {
         forwarders.follow(topology.read(Router::linksFromTopics), forwards && !isStopping);
     }
 
-    private CompletionStage<Routed> droppedUnlessRetriable(Throwable failure) {
-        if (CallFailure.of(failure).isRetriable()) return failedFuture(failure);
+    /** Whether the message's size or content was refused. Any other failure, even an unexpected one, is no reason to give it up. */
+    static boolean refusesMessage(CallFailure why) {
+        return why.isTooLarge() || why.code() == Status.Code.INVALID_ARGUMENT;
+    }
+
+    private CompletionStage<Routed> droppedIfRefused(Throwable failure) {
+        CallFailure why = CallFailure.of(failure);
+        if (!refusesMessage(why) && BrokerFailure.of(why).kind() != BrokerFailure.Kind.FULL) return failedFuture(why);
         routing.dropped.increment();
         return completedFuture(Routed.UNROUTABLE);
     }

@@ -13,7 +13,6 @@ import akkord.protocol.exchange.Link;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.services.client.Acknowledgement;
-import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.QueueEvent;
 import akkord.protocol.services.client.TopicCalls;
@@ -141,7 +140,7 @@ final class TopicForwarder {
     }
 
     private CompletionStage<AckType> afterFailure(FetchedRecord record, CallFailure why) {
-        if (why.isRetriable() || BrokerFailure.of(why).kind() == BrokerFailure.Kind.FULL)
+        if (!Broker.refusesMessage(why))
             return broker.context.after(RETRY_PAUSE).thenApply(paused -> AckType.RELEASE);
         LOG.warn(
                 "the record at offset {} of topic {} is not forwarded to exchange {}: {}",
