@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.exchange.Instance;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.MessageHeaders;
@@ -70,6 +71,16 @@ class TemporaryDeliveryTest extends QueueCalls {
         assertThat(next.bodies()).containsExactly("a", "b", "c");
         assertThat(next.deliveries).extracting(QueueDelivery::failures).containsExactly(1, 1, 0);
         assertThat(next.deliveries).extracting(QueueDelivery::redelivered).containsExactly(true, true, false);
+    }
+
+    @Test
+    void aCloseThatReleasesCountsNoFailure() {
+        Queues client = declared(temporary());
+        publish(client, "a");
+
+        nodes.await(consume(client, 1).subscription.closeAndRelease());
+
+        assertThat(consume(client, 1).last().failures()).isZero();
     }
 
     @Test
@@ -301,6 +312,20 @@ class TemporaryDeliveryTest extends QueueCalls {
                 ErrorCode.MESSAGE_TOO_LARGE,
                 "at most");
         nodes.await(client.publish("replies", List.of(message("still fits"))));
+    }
+
+    @Test
+    void aBoundQueueIsFullWhenBacklogsHaveTakenTheMemoryOfItsNode() {
+        List<QueueMessage> large = List.of(message("x".repeat(250 << 10)));
+        ConnectionAccess client = nodes.connect(2);
+        for (String name : List.of("first", "second", "third", "bound"))
+            nodes.await(nodes.connect(1).declare(name, temporary().build()));
+        for (String name : List.of("first", "second", "third")) nodes.await(client.publish(name, large));
+
+        Instance bound = nodes.await(client.instanceToBind("bound"));
+
+        assertRefused(client.publish("bound", bound, large), ErrorCode.POLICY_VIOLATION, "is full");
+        nodes.await(client.publish("bound", bound, List.of(message("still fits"))));
     }
 
     @Test
