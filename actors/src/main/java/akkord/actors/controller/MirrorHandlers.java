@@ -156,21 +156,31 @@ final class MirrorHandlers {
             Map<Integer, MirroredTopic.Stop> stopped = new HashMap<>(before.stopped());
             Set<Integer> discarding = new HashSet<>(before.discarding());
             Set<Integer> unconfirmed = new HashSet<>(before.unconfirmed());
+            Set<Integer> unaudited = new HashSet<>(before.unaudited());
             if (step instanceof MirrorStep.StopPartition stop) {
                 if (!isInEpoch(topic, stop.partition(), stop.leaderEpoch())) return before;
                 stopped.putIfAbsent(stop.partition(), stop.stop());
                 discarding.remove(stop.partition());
+                // An unaudited partition that may discard is copied anew, which is the only remedy for a lost marker.
+                if (stop.stop().cause() == MirroredTopic.Cause.MARKER_LOST) unaudited.add(stop.partition());
+            } else if (step instanceof MirrorStep.RequireAudit audit) {
+                if (!isInEpoch(topic, audit.partition(), audit.leaderEpoch())) return before;
+                unaudited.add(audit.partition());
             } else if (step instanceof MirrorStep.Realigned done) {
                 if (!isInEpoch(topic, done.partition(), done.leaderEpoch())) return before;
                 boolean wasDiscarding = discarding.remove(done.partition());
-                if (unconfirmed.remove(done.partition()) || wasDiscarding) renew(topic, done.partition());
+                boolean wasUnaudited = unaudited.remove(done.partition());
+                if (unconfirmed.remove(done.partition()) || wasDiscarding || wasUnaudited)
+                    renew(topic, done.partition());
             } else {
                 // In a new epoch the leader forgets that it has stopped, and its late report is ignored.
                 stopped.keySet().forEach(number -> renew(topic, number));
                 if (step instanceof MirrorStep.Discard) discarding.addAll(stopped.keySet());
                 stopped.clear();
             }
-            return before.withPartitions(stopped, discarding).withUnconfirmed(unconfirmed);
+            return before.withPartitions(stopped, discarding)
+                    .withUnconfirmed(unconfirmed)
+                    .withUnaudited(unaudited);
         }
 
         private boolean isInEpoch(TopicImage topic, int number, int leaderEpoch) {

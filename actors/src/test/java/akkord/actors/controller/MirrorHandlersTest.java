@@ -91,6 +91,16 @@ class MirrorHandlersTest {
     }
 
     @Test
+    void aPartitionNeedsAnAuditUntilItsLeaderReportsThatItAgreesWithTheSource() {
+        assertThat(take(new MirrorStep.RequireAudit(orders, 1, 0)).unaudited()).containsExactly(1);
+        assertThat(take(new MirrorStep.Realigned(orders, 1, 0)).unaudited()).isEmpty();
+
+        assertThat(take(new MirrorStep.RequireAudit(orders, 1, 1), new MirrorStep.Realigned(orders, 1, 0))
+                        .unaudited())
+                .containsExactly(1);
+    }
+
+    @Test
     void aTopicIsReleasedOnlyAfterItWasSealed() {
         assertThat(take(new MirrorStep.Release(orders)).phase()).isEqualTo(Phase.MIRRORING);
         assertThat(take(new MirrorStep.Seal(orders)).phase()).isEqualTo(Phase.PROMOTING);

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @JsonSubTypes.Type(value = MirrorStep.StopPartition.class, name = "stop"),
     @JsonSubTypes.Type(value = MirrorStep.Retry.class, name = "retry"),
     @JsonSubTypes.Type(value = MirrorStep.Discard.class, name = "discard"),
+    @JsonSubTypes.Type(value = MirrorStep.RequireAudit.class, name = "audit"),
     @JsonSubTypes.Type(value = MirrorStep.Realigned.class, name = "realigned"),
     @JsonSubTypes.Type(value = MirrorStep.Seal.class, name = "seal"),
     @JsonSubTypes.Type(value = MirrorStep.Release.class, name = "release")
@@ -32,7 +33,13 @@ public sealed interface MirrorStep {
     /** Like {@link Retry}, and they may discard the records in which they differ. */
     record Discard(TopicId topic) implements MirrorStep {}
 
-    /** A discarding or unconfirmed partition agrees with the source. It gets a new leader epoch, since its log may have been truncated. */
+    /** Adds the partition to {@link MirroredTopic#unaudited}. */
+    record RequireAudit(TopicId topic, int partition, int leaderEpoch) implements MirrorStep {}
+
+    /**
+     * A discarding, unconfirmed or unaudited partition agrees with the source. It gets a new leader epoch, since its log may have been
+     * truncated.
+     */
     record Realigned(TopicId topic, int partition, int leaderEpoch) implements MirrorStep {}
 
     /** Begins the promotion. */

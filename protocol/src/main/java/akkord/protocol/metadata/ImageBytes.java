@@ -26,7 +26,8 @@ public final class ImageBytes {
                     + 50L
                             * (mirror.stopped().size()
                                     + mirror.discarding().size()
-                                    + mirror.unconfirmed().size());
+                                    + mirror.unconfirmed().size()
+                                    + mirror.unaudited().size());
         for (PartitionImage partition : topic.partitions()) bytes += of(partition);
         return bytes;
     }

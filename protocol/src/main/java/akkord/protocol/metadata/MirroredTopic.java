@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param stopped the partitions that copy nothing until an operator resumes them
  * @param discarding the partitions that may once discard the records in which they differ from the source
  * @param unconfirmed the partitions that were taken over with their records, and have not been found to agree with the source yet
+ * @param unaudited the partitions that may have missed a tombstone, a marker or a divergence because the source has compacted, and whose
+ *     keys have not been found to have the source's values since
  */
 public record MirroredTopic(
         String mirror,
@@ -23,7 +25,8 @@ public record MirroredTopic(
         Phase phase,
         Map<Integer, Stop> stopped,
         Set<Integer> discarding,
-        Set<Integer> unconfirmed) {
+        Set<Integer> unconfirmed,
+        Set<Integer> unaudited) {
 
     /** The sender in the {@link akkord.protocol.domain.RequestNumber} of the offsets that mirrors commit for groups. */
     public static final long OFFSET_SENDER = 0x4d49_5252_4f52L;
@@ -59,7 +62,11 @@ public record MirroredTopic(
                             + " on before they were copied; `akkord mirror resume --discard` continues at its first record";
                 case MARKER_LOST ->
                     "the source has compacted away the end of the transaction at offset " + offset
-                            + " before it was copied; delete the topic here to copy it anew";
+                            + ", or may have, before it was copied; `akkord mirror resume --discard` copies the partition anew";
+                case OUTDATED ->
+                    "outdated: the key at offset " + offset
+                            + " has another value at the source, which has compacted away the change before it was copied;"
+                            + " `akkord mirror resume --discard` copies the partition anew";
                 case RECREATED ->
                     "the source has deleted the topic and created another of its name;"
                             + " delete the topic here to copy the new one";
@@ -77,6 +84,7 @@ public record MirroredTopic(
         UNCONFIRMED,
         OVERTAKEN,
         MARKER_LOST,
+        OUTDATED,
         RECREATED,
         OLD_FORMAT,
         UNUSABLE
@@ -86,22 +94,28 @@ public record MirroredTopic(
         stopped = Map.copyOf(stopped);
         discarding = Set.copyOf(discarding);
         unconfirmed = Set.copyOf(unconfirmed);
+        unaudited = Set.copyOf(unaudited);
     }
 
     public static MirroredTopic begin(String mirror, TopicId sourceId, long nowMillis) {
-        return new MirroredTopic(mirror, sourceId, nowMillis, Phase.MIRRORING, Map.of(), Set.of(), Set.of());
+        return new MirroredTopic(mirror, sourceId, nowMillis, Phase.MIRRORING, Map.of(), Set.of(), Set.of(), Set.of());
     }
 
     public MirroredTopic withPhase(Phase next) {
-        return new MirroredTopic(mirror, sourceId, sinceMillis, next, Map.of(), Set.of(), Set.of());
+        return new MirroredTopic(mirror, sourceId, sinceMillis, next, Map.of(), Set.of(), Set.of(), Set.of());
     }
 
     public MirroredTopic withPartitions(Map<Integer, Stop> newStopped, Set<Integer> newDiscarding) {
-        return new MirroredTopic(mirror, sourceId, sinceMillis, phase, newStopped, newDiscarding, unconfirmed);
+        return new MirroredTopic(
+                mirror, sourceId, sinceMillis, phase, newStopped, newDiscarding, unconfirmed, unaudited);
     }
 
     public MirroredTopic withUnconfirmed(Set<Integer> partitions) {
-        return new MirroredTopic(mirror, sourceId, sinceMillis, phase, stopped, discarding, partitions);
+        return new MirroredTopic(mirror, sourceId, sinceMillis, phase, stopped, discarding, partitions, unaudited);
+    }
+
+    public MirroredTopic withUnaudited(Set<Integer> partitions) {
+        return new MirroredTopic(mirror, sourceId, sinceMillis, phase, stopped, discarding, unconfirmed, partitions);
     }
 
     /** Why a producer may not write to the partition, by the settings of its assignment; null if it may. */

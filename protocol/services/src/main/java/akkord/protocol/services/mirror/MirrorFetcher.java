@@ -1,6 +1,7 @@
 package akkord.protocol.services.mirror;
 
 import akkord.protocol.config.CleanupPolicy;
+import akkord.protocol.config.TopicSettings;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.MirrorStep;
 import akkord.protocol.domain.TopicPartition;
@@ -58,6 +59,9 @@ final class MirrorFetcher implements Runnable {
 
     private static final long METADATA_INTERVAL_MILLIS = 30_000;
     private static final long METADATA_RETRY_MILLIS = 100;
+
+    /** Bounds the memory of the audits of compacted partitions. */
+    private static final int AUDITS_MAX = 4;
 
     private final MirrorContext context;
     private final String name;
@@ -149,12 +153,18 @@ final class MirrorFetcher implements Runnable {
             if (step != null && steps.size() < TargetCluster.STEPS_PER_COMMAND) steps.add(step);
         }
         if (!steps.isEmpty()) report(steps);
+        beginAudits();
         SourceMetadata known = metadata;
         if (known != null)
             for (PartitionFeed feed : leaderless)
                 if (feed.next(nowMillis) != PartitionMirror.NOTHING) failed(feed, known.whyNoLeader(feed.partition));
         if (!feeds.isEmpty() && !isAskingMetadata && nowMillis >= metadataDueMillis)
             refreshMetadata(connected, nowMillis);
+    }
+
+    private void beginAudits() {
+        long running = feeds.values().stream().filter(PartitionFeed::hasAudit).count();
+        for (PartitionFeed feed : feeds.values()) if (running < AUDITS_MAX && feed.beginAuditIfDue()) running++;
     }
 
     private boolean leads(PartitionFeed feed) {
@@ -170,14 +180,13 @@ final class MirrorFetcher implements Runnable {
         long led = 0;
         for (TopicImage topic : image.topics().values()) {
             if (mirror == null || !topic.isReadOnly() || !topic.isOfMirror(name)) continue;
-            CleanupPolicy policy =
-                    new TopicConfigs(context.nodeSettings()).of(topic).cleanupPolicy();
+            TopicSettings settings = new TopicConfigs(context.nodeSettings()).of(topic);
             for (int number = 0; number < topic.partitions().size(); number++) {
                 all++;
                 if (topic.partitions().get(number).leader() != context.nodeId()) continue;
                 led++;
                 PartitionFeed feed =
-                        feed(new TopicPartition(topic.name(), number), assignment(mirror, topic, number, policy));
+                        feed(new TopicPartition(topic.name(), number), assignment(mirror, topic, number, settings));
                 if (feed != null) next.put(feed.partition, feed);
             }
         }
@@ -193,7 +202,8 @@ final class MirrorFetcher implements Runnable {
     }
 
     private static PartitionFeed.Assignment assignment(
-            MirrorImage mirror, TopicImage topic, int number, CleanupPolicy policy) {
+            MirrorImage mirror, TopicImage topic, int number, TopicSettings settings) {
+        CleanupPolicy policy = settings.cleanupPolicy();
         MirroredTopic mirrored = Objects.requireNonNull(topic.mirror());
         return new PartitionFeed.Assignment(
                 topic.id(),
@@ -207,7 +217,9 @@ final class MirrorFetcher implements Runnable {
                         policy.deletes() || !policy.compacts(),
                         mirror.skipsLostRecords(),
                         mirrored.discarding().contains(number),
-                        policy.compacts() && mirrored.unconfirmed().contains(number)));
+                        policy.compacts() && mirrored.unconfirmed().contains(number),
+                        mirrored.unaudited().contains(number),
+                        settings.compaction().deleteRetentionMillis()));
     }
 
     private @Nullable PartitionFeed feed(TopicPartition partition, PartitionFeed.Assignment assignment) {

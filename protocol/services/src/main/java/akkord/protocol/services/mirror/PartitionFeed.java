@@ -41,6 +41,11 @@ final class PartitionFeed {
     /** A complete partition counts as lagging when the source has not confirmed that for so many waits of a fetch. */
     private static final int FETCH_WAITS_FRESH = 4;
 
+    private static final String AUDITING = "its keys are being compared with the source's";
+
+    /** About 10 MB. */
+    private static final int AUDIT_SUSPECTS_MAX = 100_000;
+
     /** The part of the metadata that decides what the feed does. */
     record Assignment(
             TopicId topicId,
@@ -119,6 +124,17 @@ final class PartitionFeed {
     @Nullable
     MirrorStep step() {
         return step;
+    }
+
+    boolean hasAudit() {
+        return core.hasAudit();
+    }
+
+    /** Returns whether an audit has begun. */
+    boolean beginAuditIfDue() {
+        if (!core.awaitsAudit()) return false;
+        core.beginAudit(AUDIT_SUSPECTS_MAX);
+        return true;
     }
 
     void onRange(long start, long end) {
@@ -211,6 +227,8 @@ final class PartitionFeed {
                                         + skipped.belowOffset()
                                         + ", which its source has deleted before they were copied",
                                 Map.of("topic", partition.topic()));
+            } else if (effect instanceof MirrorEffect.RequireAudit) {
+                step = new MirrorStep.RequireAudit(assignment.topicId(), partition.partition(), epoch);
             } else {
                 step = new MirrorStep.Realigned(assignment.topicId(), partition.partition(), epoch);
             }
@@ -272,7 +290,7 @@ final class PartitionFeed {
                 state(),
                 seenEnd >= 0 ? seenEnd : progress.sourceEnd(),
                 Math.max(core.completeMillis(), progress.completeMillis()),
-                stop != null ? stop.sentence() : problem);
+                stop != null ? stop.sentence() : problem.isEmpty() && core.hasAudit() ? AUDITING : problem);
     }
 
     private State state() {

@@ -71,6 +71,11 @@ public final class LogComparison {
         return difference;
     }
 
+    /** Negative unless the logs differ. */
+    long differenceOffset() {
+        return differenceOffset;
+    }
+
     public long equalRecords() {
         return equalRecords;
     }

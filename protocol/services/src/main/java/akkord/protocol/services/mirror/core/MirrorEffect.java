@@ -17,7 +17,10 @@ public sealed interface MirrorEffect {
     /** Has the controller record the stop, so that the next leader copies nothing either. */
     record Stop(MirroredTopic.Stop stop) implements MirrorEffect {}
 
-    /** Has the controller end the permission to discard, and begin a new leader epoch. */
+    /** Has the controller record that the partition needs a {@link KeyAudit}, so that the next leader knows it too. */
+    record RequireAudit() implements MirrorEffect {}
+
+    /** Has the controller end the permission to discard and the need for an audit, and begin a new leader epoch. */
     record Realigned() implements MirrorEffect {}
 
     /** Reports records that the source had deleted before they were copied. */

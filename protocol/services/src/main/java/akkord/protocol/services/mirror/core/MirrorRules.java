@@ -31,6 +31,23 @@ class MirrorRules {
         return localStable < read.lastStableOffset() && read.lastStableOffset() > read.startOffset();
     }
 
+    boolean mayHaveExpired(long ageMillis, long deleteRetentionMillis) {
+        return ageMillis >= deleteRetentionMillis / 2;
+    }
+
+    /** The marker of a transaction that is open here may have been in a gap. */
+    boolean mustSeekOpenTransactions() {
+        return true;
+    }
+
+    boolean mustAuditWithoutLastBatch() {
+        return true;
+    }
+
+    boolean mustStopAfterFailedAudit() {
+        return true;
+    }
+
     /** Compaction may have removed records here because of later ones that the source does not have. */
     boolean mustCopyAnew(boolean compacted) {
         return compacted;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,14 @@ import org.jspecify.annotations.Nullable;
  *   LOCATING --range--> COMPARING --same--> COPYING --error--> LOCATING
  *       |                   '--differs--> SEARCHING --first difference--> ENDED (stopped, or truncated)
  *       '--overtaken--> ENDED (stopped), or COPYING from the source's start
+ *
+ *   COPYING --gap in an open transaction--> SEEKING_TRANSACTIONS --found--> COPYING, or else ENDED (stopped)
+ *   COPYING --at the end, with an audit--> AUDITING --> ENDED (stopped, or realigned), or COPYING
  * </pre>
+ *
+ * <p>A compacted source removes tombstones and markers after {@code delete.retention.ms}. Before the mirror copies across offsets that
+ * may have had one, it has the controller record that the partition needs a {@link KeyAudit}. From then on it looks for its {@link
+ * OpenTransactions} at the source before each gap.
  *
  * <p>The shell asks {@link #next} for the request to send, and gives its response to {@link #onRange}, {@link #onRead} or {@link
  * #onSourceError}; one request at a time. Not thread-safe.
@@ -38,13 +46,23 @@ public final class PartitionMirror {
 
     private static final int CORRUPT_ATTEMPTS_MAX = 3;
 
+    /** How far a producer's clock may be ahead; the default of Kafka's {@code message.timestamp.after.max.ms}. */
+    private static final long TIMESTAMP_AHEAD_MILLIS_MAX = 3_600_000;
+
     /**
      * @param deletes whether records can be deleted from the log's start
      * @param mayDiscard whether an operator has allowed, once, to discard records that differ or to skip those that are lost
      * @param mustMatch whether the log was not written by this mirror, so that it counts as the source's only if its last batch is found there
+     * @param needsAudit whether the controller has recorded {@link MirrorEffect.RequireAudit}
      */
     public record Terms(
-            boolean compacted, boolean deletes, boolean skipsLostRecords, boolean mayDiscard, boolean mustMatch) {}
+            boolean compacted,
+            boolean deletes,
+            boolean skipsLostRecords,
+            boolean mayDiscard,
+            boolean mustMatch,
+            boolean needsAudit,
+            long deleteRetentionMillis) {}
 
     /**
      * @param unacknowledgedBytesMax no fetch is sent while more waits for the followers
@@ -61,6 +79,8 @@ public final class PartitionMirror {
         COMPARING,
         SEARCHING,
         COPYING,
+        SEEKING_TRANSACTIONS,
+        AUDITING,
         ENDED
     }
 
@@ -93,6 +113,19 @@ public final class PartitionMirror {
     private long markerMissedAt = -1;
     private long completeMillis = -1;
 
+    /** When the previous response arrived, which was before the pending request was sent. */
+    private long respondedMillis = -1;
+    /** The source has written all that follows {@link #position} after this time. */
+    private long uncopiedSinceMillis = -1;
+    /** All records of the log were at the source after this time; -1 unless the log was empty in this leader epoch. */
+    private long emptyMillis = -1;
+
+    private @Nullable OpenTransactions sought;
+    /** The gaps after {@link #position} that are known to hide no marker of an open transaction. */
+    private Set<OpenTransactions.Gap> harmlessGaps = Set.of();
+
+    private @Nullable KeyAudit audit;
+
     public PartitionMirror(MirroredLog log, Terms terms, Limits limits) {
         this(log, terms, limits, MirrorRules.REAL);
     }
@@ -119,6 +152,20 @@ public final class PartitionMirror {
         return completeMillis;
     }
 
+    /** Whether the partition has caught up and waits for {@link #beginAudit}. An audit takes memory, so the shell limits their number. */
+    public boolean awaitsAudit() {
+        return terms.needsAudit() && audit == null && state == State.COPYING && position >= sourceEnd;
+    }
+
+    /** @param suspectsMax the most keys that the audit keeps in memory */
+    public void beginAudit(int suspectsMax) {
+        audit = new KeyAudit(log, suspectsMax, limits.decompressedBytesMax());
+    }
+
+    public boolean hasAudit() {
+        return audit != null && state != State.ENDED;
+    }
+
     /** Whether {@link #next} will have a request as soon as the local log has answered. */
     public boolean awaitsLog() {
         return state != State.ENDED && next() == NOTHING;
@@ -128,9 +175,12 @@ public final class PartitionMirror {
     public long next() {
         return switch (state) {
             case LOCATING -> appends > 0 || isDeleting ? NOTHING : RANGE;
-            case COMPARING, SEARCHING -> fetchOffset;
+            case COMPARING, SEARCHING, SEEKING_TRANSACTIONS -> fetchOffset;
+            case AUDITING -> appends > 0 ? NOTHING : fetchOffset;
+            // The open transactions are read from the log, which must then have all appends.
             case COPYING ->
-                appends < limits.unacknowledgedAppendsMax() && appendedBytes < limits.unacknowledgedBytesMax()
+                appends < (terms.needsAudit() ? 1 : limits.unacknowledgedAppendsMax())
+                                && appendedBytes < limits.unacknowledgedBytesMax()
                         ? fetchOffset
                         : NOTHING;
             case ENDED -> NOTHING;
@@ -140,6 +190,7 @@ public final class PartitionMirror {
     /** Also for a local read that has failed. */
     public void onSourceError() {
         if (state != State.ENDED && (state != State.COPYING || rules.mustCompareAfterError())) state = State.LOCATING;
+        audit = null;
     }
 
     /** The source says that the offset is out of range. */
@@ -152,7 +203,17 @@ public final class PartitionMirror {
         if (next() != RANGE) return effects;
         sourceStart = start;
         sourceEnd = end;
+        // After a failed append, older records are uncopied again.
+        if (log.endOffset() < position) uncopiedSinceMillis = -1;
         position = log.endOffset();
+        respondedMillis = nowMillis;
+        harmlessGaps = Set.of();
+        audit = null;
+        if (position == log.startOffset()) emptyMillis = nowMillis;
+        if (terms.mayDiscard() && terms.needsAudit()) {
+            truncate(0, effects);
+            return effects;
+        }
         if (rules.isTruncated(end, position)) {
             if (shorterSinceMillis < 0) shorterSinceMillis = nowMillis;
             if (nowMillis - shorterSinceMillis >= limits.truncationGraceMillis()) search(end, effects);
@@ -162,7 +223,8 @@ public final class PartitionMirror {
         ByteBuffer last = lastBatch();
         if (last != null) noteTimestamp(RecordBatch.maxTimestamp(last, 0), nowMillis);
         if (rules.isOvertaken(start, position)) overtaken(effects);
-        else if (last == null || RecordBatch.lastOffset(last, 0) < start) copy(effects);
+        else if (last == null) copyUncompared(effects);
+        else if (RecordBatch.lastOffset(last, 0) < start) copy(effects);
         else {
             state = State.COMPARING;
             fetchOffset = Math.max(RecordBatch.baseOffset(last, 0), Math.max(start, log.startOffset()));
@@ -196,12 +258,17 @@ public final class PartitionMirror {
         }
     }
 
+    /** The source has compacted the log's last batch away, and with it the evidence of a divergence. */
+    private void copyUncompared(List<MirrorEffect> effects) {
+        boolean isInDoubt = terms.compacted() && log.startOffset() < position && position < sourceEnd;
+        if (isInDoubt && !terms.needsAudit() && !terms.mayDiscard() && rules.mustAuditWithoutLastBatch())
+            requireAudit(effects);
+        else copy(effects);
+    }
+
     private void copy(List<MirrorEffect> effects) {
         if (terms.mayDiscard() || terms.mustMatch()) realigned(effects);
-        else {
-            state = State.COPYING;
-            fetchOffset = Math.max(position, sourceStart);
-        }
+        else resumeCopying();
     }
 
     /** @param offset the offset that was fetched */
@@ -213,7 +280,10 @@ public final class PartitionMirror {
         if (read.beginsWithOldFormat()) stop(Cause.OLD_FORMAT, offset, effects);
         else if (rules.isTruncated(sourceEnd, state == State.SEARCHING ? differsAt : position)) state = State.LOCATING;
         else if (state == State.COPYING) append(read, nowMillis, effects);
+        else if (state == State.SEEKING_TRANSACTIONS) seekTransactions(read.wholeBatches(), effects);
+        else if (state == State.AUDITING) audit(read, effects);
         else compare(read.wholeBatches(), effects);
+        respondedMillis = nowMillis;
         return effects;
     }
 
@@ -225,7 +295,8 @@ public final class PartitionMirror {
                 .compare(own, theirs, fetchOffset, end);
         if (state == State.COMPARING) {
             if (rules.hasDiverged(comparison)) search(fetchOffset, effects);
-            else if (comparison.matches() || !terms.mustMatch()) copy(effects);
+            else if (comparison.matches()) copy(effects);
+            else if (!terms.mustMatch()) copyUncompared(effects);
             else if (terms.mayDiscard()) search(fetchOffset, effects);
             else stop(Cause.UNCONFIRMED, fetchOffset, effects);
             return;
@@ -254,13 +325,17 @@ public final class PartitionMirror {
         } else if (!terms.mayDiscard()) {
             stop(Cause.DIVERGED, differsAt, effects);
         } else {
-            state = State.ENDED;
-            isTruncating = true;
-            effects.add(new MirrorEffect.Truncate(hasMatch ? differsAt : 0));
+            truncate(hasMatch ? differsAt : 0, effects);
         }
     }
 
-    private void append(SourceRead read, long nowMillis, List<MirrorEffect> effects) {
+    private void truncate(long offset, List<MirrorEffect> effects) {
+        state = State.ENDED;
+        isTruncating = true;
+        effects.add(new MirrorEffect.Truncate(offset));
+    }
+
+    private void append(SourceRead read, long nowMillis, List<MirrorEffect> effects) throws IOException {
         ByteBuffer batches = read.wholeBatches();
         while (batches.hasRemaining() && RecordBatch.baseOffset(batches, batches.position()) < position) {
             int at = batches.position();
@@ -272,14 +347,92 @@ public final class PartitionMirror {
             batches.position(at + RecordBatch.sizeInBytes(batches, at));
         }
         boolean endsWithGap = fetchOffset > position && fetchOffset == sourceEnd;
-        if (batches.hasRemaining() || endsWithGap) send(batches, nowMillis, effects);
-        else if (hasLostMarker(read)) {
+        if (batches.hasRemaining() || endsWithGap) {
+            if (mayHaveExpired(read, nowMillis) && !mayCopyAcrossGaps(batches, effects)) return;
+            send(batches, nowMillis, effects);
+        } else if (hasLostMarker(read)) {
             stop(Cause.MARKER_LOST, log.lastStableOffset(), effects);
             return;
         }
-        if (position >= sourceEnd) completeMillis = nowMillis;
+        if (position >= sourceEnd) {
+            completeMillis = nowMillis;
+            uncopiedSinceMillis = respondedMillis;
+            if (audit != null && state == State.COPYING) auditFrom(audit.nextOffset());
+        }
         long start = Math.min(sourceStart, log.highWatermark());
         if (terms.deletes() && !isDeleting && start > log.startOffset()) deleteBelow(start, effects);
+    }
+
+    /**
+     * Whether the source may have removed a tombstone or marker that a record here depends on. Its retention begins no earlier than it is
+     * written. With delete horizons it also begins no earlier than those records are removed. Half of it is left for clocks that differ.
+     */
+    private boolean mayHaveExpired(SourceRead read, long nowMillis) {
+        if (!terms.compacted() || position == log.startOffset()) return false;
+        long sinceMillis = Math.max(uncopiedSinceMillis, read.hasDeleteHorizons() ? emptyMillis : -1);
+        return rules.isOvertaken(sourceStart, position)
+                || sinceMillis < 0
+                || rules.mayHaveExpired(nowMillis - sinceMillis, terms.deleteRetentionMillis());
+    }
+
+    /** If not, the state has changed, and the batches are fetched again later. */
+    private boolean mayCopyAcrossGaps(ByteBuffer batches, List<MirrorEffect> effects) throws IOException {
+        long end = batches.hasRemaining() ? RecordBatch.endOffset(batches) : fetchOffset;
+        long records = 0;
+        for (int at = batches.position(); at < batches.limit(); at += RecordBatch.sizeInBytes(batches, at))
+            records += RecordBatch.recordCount(batches, at);
+        if (records == end - position) return true;
+        if (!terms.needsAudit()) {
+            requireAudit(effects);
+            return false;
+        }
+        // The keys that the audit has passed may have had tombstones in these gaps.
+        audit = null;
+        OpenTransactions open = new OpenTransactions(log, batches, end);
+        if (open.isEmpty() || harmlessGaps.containsAll(open.gaps()) || !rules.mustSeekOpenTransactions()) return true;
+        sought = open;
+        state = State.SEEKING_TRANSACTIONS;
+        seekFrom(open, 0, effects);
+        return false;
+    }
+
+    private void seekTransactions(ByteBuffer theirs, List<MirrorEffect> effects) {
+        OpenTransactions open = sought;
+        if (open == null || !theirs.hasRemaining()) return;
+        open.removeFoundIn(theirs);
+        if (open.isEmpty()) {
+            harmlessGaps = open.gaps();
+            resumeCopying();
+        } else seekFrom(open, RecordBatch.endOffset(theirs), effects);
+    }
+
+    private void seekFrom(OpenTransactions open, long offset, List<MirrorEffect> effects) {
+        fetchOffset = Math.max(Math.max(offset, sourceStart), open.firstOffset());
+        if (fetchOffset >= position) stop(Cause.MARKER_LOST, open.firstOffset(), effects);
+    }
+
+    private void resumeCopying() {
+        state = State.COPYING;
+        fetchOffset = Math.max(position, sourceStart);
+    }
+
+    private void auditFrom(long offset) {
+        state = State.AUDITING;
+        fetchOffset = Math.max(offset, Math.max(sourceStart, log.startOffset()));
+    }
+
+    private void audit(SourceRead read, List<MirrorEffect> effects) throws IOException {
+        KeyAudit running = audit;
+        if (running == null) return;
+        switch (running.onRead(fetchOffset, read)) {
+            case READ_MORE -> auditFrom(running.nextOffset());
+            case COPY_MORE -> resumeCopying();
+            case SAME -> realigned(effects);
+            case DIFFERS -> {
+                if (rules.mustStopAfterFailedAudit()) stop(Cause.OUTDATED, running.differenceOffset(), effects);
+                else realigned(effects);
+            }
+        }
     }
 
     /** Kafka reads its two offsets one after the other, so only a second response with the same end is proof. */
@@ -305,12 +458,15 @@ public final class PartitionMirror {
         appendedBytes += batches.remaining();
         position = end;
         fetchOffset = end;
+        harmlessGaps = Set.of();
         // After a skip that was allowed once, the next comparison ends the permission.
         if (terms.mayDiscard()) state = State.LOCATING;
     }
 
     private void noteTimestamp(long timestampMillis, long nowMillis) {
-        if (timestampMillis <= nowMillis) completeMillis = Math.max(completeMillis, timestampMillis);
+        if (timestampMillis > nowMillis) return;
+        completeMillis = Math.max(completeMillis, timestampMillis);
+        uncopiedSinceMillis = Math.max(uncopiedSinceMillis, timestampMillis - TIMESTAMP_AHEAD_MILLIS_MAX);
     }
 
     private void deleteBelow(long offset, List<MirrorEffect> effects) {
@@ -339,6 +495,11 @@ public final class PartitionMirror {
         else if (why.code() == ErrorCode.CORRUPT_MESSAGE && ++corruptAttempts >= CORRUPT_ATTEMPTS_MAX)
             stop(Cause.UNUSABLE, append.logEndOffset(), effects);
         else state = State.LOCATING;
+    }
+
+    private void requireAudit(List<MirrorEffect> effects) {
+        state = State.ENDED;
+        effects.add(new MirrorEffect.RequireAudit());
     }
 
     private void realigned(List<MirrorEffect> effects) {

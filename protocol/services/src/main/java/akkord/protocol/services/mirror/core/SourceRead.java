@@ -8,8 +8,11 @@ import java.nio.ByteBuffer;
  *
  * @param batches may end with a part of a batch, and be empty although the source has more
  * @param lastStableOffset negative if the source does not tell
+ * @param hasDeleteHorizons whether the source counts {@code delete.retention.ms} from the compaction that first sees a tombstone or
+ *     marker (KIP-534, Kafka 3.1). Older brokers count from the last write to its segment
  */
-public record SourceRead(ByteBuffer batches, long startOffset, long highWatermark, long lastStableOffset) {
+public record SourceRead(
+        ByteBuffer batches, long startOffset, long highWatermark, long lastStableOffset, boolean hasDeleteHorizons) {
 
     private static final int MAGIC_END = 17;
 

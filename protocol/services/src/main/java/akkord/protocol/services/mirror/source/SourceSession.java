@@ -80,23 +80,30 @@ final class SourceSession {
                 response.throttleTimeMs() > 0 ? new HashMap<>() : new HashMap<>(unchanged);
         response.responseData(handler.sessionTopicNames(), version).forEach((named, data) -> {
             TopicPartition partition = new TopicPartition(named.topic(), named.partition());
-            if (asked.contains(partition)) results.put(partition, read(partition, data));
+            if (asked.contains(partition)) results.put(partition, read(partition, data, version));
         });
         return results;
     }
 
-    private SourceResult<SourceRead> read(TopicPartition partition, FetchResponseData.PartitionData data) {
+    private SourceResult<SourceRead> read(
+            TopicPartition partition, FetchResponseData.PartitionData data, short version) {
         if (data.errorCode() != Errors.NONE.code()) {
             unchanged.remove(partition);
             return SourceResult.failed(data.errorCode());
         }
         ByteBuffer batches = data.records() instanceof MemoryRecords records ? records.buffer() : NO_BATCHES;
+        // Kafka 3.1 brought both fetches by topic id and delete horizons.
+        boolean hasDeleteHorizons = version > LAST_VERSION_WITH_NAMES;
         unchanged.put(
                 partition,
                 SourceResult.of(new SourceRead(
-                        NO_BATCHES, data.logStartOffset(), data.highWatermark(), data.lastStableOffset())));
-        return SourceResult.of(
-                new SourceRead(batches, data.logStartOffset(), data.highWatermark(), data.lastStableOffset()));
+                        NO_BATCHES,
+                        data.logStartOffset(),
+                        data.highWatermark(),
+                        data.lastStableOffset(),
+                        hasDeleteHorizons)));
+        return SourceResult.of(new SourceRead(
+                batches, data.logStartOffset(), data.highWatermark(), data.lastStableOffset(), hasDeleteHorizons));
     }
 
     private Map<TopicPartition, SourceResult<SourceRead>> failed(

@@ -45,6 +45,30 @@ class MirrorSimulationTest {
             boolean mustCopyAnew(boolean compacted) {
                 return false;
             }
+        }),
+        TRUSTS_A_SOURCE_WITHOUT_THE_LAST_BATCH(new MirrorRules() {
+            @Override
+            boolean mustAuditWithoutLastBatch() {
+                return false;
+            }
+        }),
+        COPIES_ACROSS_ANY_GAP(new MirrorRules() {
+            @Override
+            boolean mayHaveExpired(long ageMillis, long deleteRetentionMillis) {
+                return false;
+            }
+        }),
+        MISSES_A_MARKER(new MirrorRules() {
+            @Override
+            boolean mustSeekOpenTransactions() {
+                return false;
+            }
+        }),
+        MISSES_A_TOMBSTONE(new MirrorRules() {
+            @Override
+            boolean mustStopAfterFailedAudit() {
+                return false;
+            }
         });
 
         final MirrorRules rules;
@@ -58,6 +82,7 @@ class MirrorSimulationTest {
         for (long seed : seeds.toArray()) {
             try {
                 new SimulatedMirror(seed, rules).run();
+                new SimulatedLaggingMirror(seed, rules).run();
             } catch (AssertionError broken) {
                 return Optional.of("-Dakkord.mirror.seed=" + seed + ": " + broken.getMessage());
             }
@@ -75,6 +100,8 @@ class MirrorSimulationTest {
     @ParameterizedTest
     @EnumSource
     void theSimulationFinds(Fault fault) throws IOException {
-        assertThat(firstFailure(fault.rules, LongStream.range(0, 2_000))).isPresent();
+        Optional<String> failure = firstFailure(fault.rules, LongStream.range(0, 2_000));
+        assertThat(failure).isPresent();
+        System.out.println(fault + " " + failure.orElseThrow());
     }
 }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The cases that the simulation does not have: transactions, old formats, and batches of several records. */
+/** The cases that the simulations do not have: old formats, topics that were taken over, and batches of several records. */
 class PartitionMirrorTest {
 
     private static final ByteBuffer NONE = ByteBuffer.allocate(0);
@@ -37,10 +37,10 @@ class PartitionMirrorTest {
         ByteBuffer batch = TestBatches.of(0, 1, "a", "b", "c");
         PartitionMirror mirror = new PartitionMirror(
                 new Log(batch, 3, lastStableOffset),
-                new PartitionMirror.Terms(true, false, false, false, false),
+                new PartitionMirror.Terms(true, false, false, false, false, false, Long.MAX_VALUE),
                 new PartitionMirror.Limits(1 << 20, 8, 0, 1 << 20));
         mirror.onRange(0, 3, 0);
-        mirror.onRead(0, new SourceRead(TestBatches.of(0, 1, "a", null, "c"), 0, 3, 3), 0);
+        mirror.onRead(0, new SourceRead(TestBatches.of(0, 1, "a", null, "c"), 0, 3, 3, true), 0);
         assertThat(mirror.isCopying()).isTrue();
         return mirror;
     }
@@ -52,19 +52,20 @@ class PartitionMirrorTest {
     @Test
     void aTransactionThatIsOpenOnlyHereStopsThePartition() throws IOException {
         PartitionMirror mirror = copying(1);
-        assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 1), 0)).isEmpty();
-        assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 3), 0)).isEmpty();
-        assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 3), 0)).containsExactly(stop(Cause.MARKER_LOST, 1));
+        assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 1, true), 0)).isEmpty();
+        assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 3, true), 0)).isEmpty();
+        assertThat(mirror.onRead(3, new SourceRead(NONE, 0, 3, 3, true), 0))
+                .containsExactly(stop(Cause.MARKER_LOST, 1));
     }
 
     /** The effects of comparing a compacted log that was taken over, and has one record, with the source's batch. */
     private static List<MirrorEffect> takenOver(boolean mayDiscard, ByteBuffer atSource) throws IOException {
         PartitionMirror mirror = new PartitionMirror(
                 new Log(TestBatches.of(0, 1, "a"), 1, 1),
-                new PartitionMirror.Terms(true, false, false, mayDiscard, true),
+                new PartitionMirror.Terms(true, false, false, mayDiscard, true, false, Long.MAX_VALUE),
                 new PartitionMirror.Limits(1 << 20, 8, 0, 1 << 20));
         mirror.onRange(0, 9, 0);
-        return mirror.onRead(0, new SourceRead(atSource, 0, 9, 9), 0);
+        return mirror.onRead(0, new SourceRead(atSource, 0, 9, 9, true), 0);
     }
 
     @Test
@@ -80,16 +81,16 @@ class PartitionMirrorTest {
         ByteBuffer current = TestBatches.of(3, 1, "d");
         ByteBuffer old = TestBatches.inFormat((byte) 1, 4, 1, "e");
 
-        assertThat(mirror.onRead(3, new SourceRead(TestBatches.joined(List.of(current, old)), 0, 5, 5), 0))
+        assertThat(mirror.onRead(3, new SourceRead(TestBatches.joined(List.of(current, old)), 0, 5, 5, true), 0))
                 .containsExactly(new MirrorEffect.Append(current, current.remaining(), 3, 0, 4));
-        assertThat(mirror.onRead(4, new SourceRead(old, 0, 5, 5), 0)).containsExactly(stop(Cause.OLD_FORMAT, 4));
+        assertThat(mirror.onRead(4, new SourceRead(old, 0, 5, 5, true), 0)).containsExactly(stop(Cause.OLD_FORMAT, 4));
     }
 
     @Test
     void aPartOfABatchIsNotCopied() throws IOException {
         ByteBuffer part = TestBatches.of(3, 1, "d");
 
-        assertThat(copying(3).onRead(3, new SourceRead(part.limit(part.limit() - 1), 0, 4, 4), 0))
+        assertThat(copying(3).onRead(3, new SourceRead(part.limit(part.limit() - 1), 0, 4, 4, true), 0))
                 .isEmpty();
     }
 

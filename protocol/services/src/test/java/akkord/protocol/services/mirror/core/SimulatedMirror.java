@@ -54,10 +54,14 @@ final class SimulatedMirror implements MirroredLog {
     private long start;
     private long end;
     private Entry last;
+    /** The log has two histories, because compaction hid a divergence. Only a partition that needs an audit may become so. */
+    private boolean isMixed;
+
     private final Deque<MirrorEffect> mailbox = new ArrayDeque<>();
 
     private PartitionMirror core;
     private boolean mayDiscard;
+    private boolean needsAudit;
     private boolean isStopped;
     private long nowMillis;
 
@@ -125,9 +129,9 @@ final class SimulatedMirror implements MirroredLog {
         return last != null && (head == null || !head.follows(last));
     }
 
-    /** The source keeps the evidence of a divergence until the mirror has seen it; docs/mirrors.md names that limit. */
+    /** Retention would hide a divergence, and the mirror would delete the records that differ, which the checks here do not allow for. */
     private void cleanSource() {
-        if (hasDiverged() || !mailbox.isEmpty()) return;
+        if (!compacted && (hasDiverged() || !mailbox.isEmpty())) return;
         if (compacted) {
             compact(source);
             cleanBelow = sourceEnd();
@@ -145,7 +149,11 @@ final class SimulatedMirror implements MirroredLog {
     private void newLeader() {
         mailbox.clear();
         core = new PartitionMirror(
-                this, new PartitionMirror.Terms(compacted, !compacted, skipsLost, mayDiscard, false), LIMITS, rules);
+                this,
+                new PartitionMirror.Terms(
+                        compacted, !compacted, skipsLost, mayDiscard, false, needsAudit, Long.MAX_VALUE),
+                LIMITS,
+                rules);
     }
 
     private void discard() {
@@ -157,6 +165,7 @@ final class SimulatedMirror implements MirroredLog {
 
     private void request() throws IOException {
         nowMillis += 10;
+        if (core.awaitsAudit()) core.beginAudit(1 + random.nextInt(KEYS));
         long next = core.next();
         if (isStopped || next == PartitionMirror.NOTHING) return;
         if (hasNewLeader) {
@@ -169,7 +178,7 @@ final class SimulatedMirror implements MirroredLog {
                     .filter(entry -> entry.offset >= next)
                     .limit(1 + random.nextInt(4))
                     .toList());
-            take(core.onRead(next, new SourceRead(batches, sourceStart, sourceEnd(), sourceEnd()), nowMillis));
+            take(core.onRead(next, new SourceRead(batches, sourceStart, sourceEnd(), sourceEnd(), true), nowMillis));
         }
     }
 
@@ -178,11 +187,19 @@ final class SimulatedMirror implements MirroredLog {
             if (effect instanceof MirrorEffect.Stop stop) {
                 Cause cause = stop.stop().cause();
                 check(
-                        cause == Cause.DIVERGED ? hasDiverged() : cause == Cause.OVERTAKEN && sourceStart > end,
+                        switch (cause) {
+                            case DIVERGED -> hasDiverged() || isMixed;
+                            case OUTDATED -> isMixed;
+                            default -> cause == Cause.OVERTAKEN && sourceStart > end;
+                        },
                         "stopped without cause: " + stop);
                 isStopped = true;
                 mayDiscard = false;
+            } else if (effect instanceof MirrorEffect.RequireAudit) {
+                needsAudit = true;
+                newLeader();
             } else if (effect instanceof MirrorEffect.Realigned) {
+                needsAudit = false;
                 mayDiscard = false;
                 newLeader();
             } else if (!(effect instanceof MirrorEffect.Skipped)) mailbox.add(effect);
@@ -207,6 +224,7 @@ final class SimulatedMirror implements MirroredLog {
             check(mayDiscard, "truncated without permission");
             end = truncate.offset();
             start = Math.min(start, end);
+            isMixed &= end > 0;
             local.removeIf(entry -> entry.offset >= end);
             while (last != null && last.offset >= end) last = last.before;
         }
@@ -220,8 +238,10 @@ final class SimulatedMirror implements MirroredLog {
         ByteBuffer batches = append.batches();
         for (int at = batches.position(); at < batches.limit(); at += RecordBatch.sizeInBytes(batches, at)) {
             Entry entry = written.get((int) RecordBatch.baseTimestamp(batches, at));
+            boolean follows = last == null || entry.follows(last);
+            isMixed |= !follows;
             check(
-                    last == null || entry.follows(last),
+                    follows || needsAudit,
                     "offset " + entry.offset + " is of another history than the records before it");
             local.add(entry);
             last = entry;
@@ -232,7 +252,7 @@ final class SimulatedMirror implements MirroredLog {
     /** One record in each batch, whose timestamp is its id. */
     private static ByteBuffer batches(List<Entry> entries) {
         return TestBatches.joined(entries.stream()
-                .map(entry -> TestBatches.of(entry.offset, entry.id, "value " + entry.id))
+                .map(entry -> TestBatches.keyed(entry.offset, entry.id, -1, entry.key, "value " + entry.id))
                 .toList());
     }
 

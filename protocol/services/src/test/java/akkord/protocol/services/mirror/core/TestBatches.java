@@ -8,6 +8,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Batches as Kafka's own classes write them. */
 final class TestBatches {
@@ -27,6 +28,24 @@ final class TestBatches {
                 builder.appendWithOffset(
                         baseOffset + index, timestampMillis, null, values[index].getBytes(StandardCharsets.UTF_8));
         return builder.build().buffer();
+    }
+
+    /**
+     * One record.
+     *
+     * @param producerId of its transaction; negative for none
+     * @param value null for a tombstone
+     */
+    static ByteBuffer keyed(long offset, long timestampMillis, long producerId, int key, String value) {
+        SimpleRecord one = new SimpleRecord(
+                timestampMillis,
+                new byte[] {(byte) key},
+                value == null ? null : value.getBytes(StandardCharsets.UTF_8));
+        return (producerId < 0
+                        ? MemoryRecords.withRecords(offset, Compression.NONE, one)
+                        : MemoryRecords.withTransactionalRecords(
+                                offset, Compression.NONE, producerId, (short) 0, 0, 0, one))
+                .buffer();
     }
 
     static ByteBuffer joined(List<ByteBuffer> batches) {
