@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,7 @@ final class OffsetSync {
     private final MirrorContext context;
     private final Map<Key, GroupRequest.OffsetToCommit> committed = new HashMap<>();
     private long renewedMillis = SteadyTime.millis();
+    private long checkedMillis = renewedMillis;
 
     OffsetSync(MirrorContext context) {
         this.context = context;
@@ -71,6 +73,10 @@ final class OffsetSync {
         if (SteadyTime.millis() - renewedMillis > RENEW_MILLIS) {
             committed.clear();
             renewedMillis = SteadyTime.millis();
+        }
+        if (SteadyTime.millis() - checkedMillis > context.settings().topicsIntervalMillis()) {
+            forgetDeleted();
+            checkedMillis = SteadyTime.millis();
         }
         Map<TopicPartition, Long> ends = new HashMap<>();
         for (MirrorPartition partition : partitions)
@@ -92,6 +98,34 @@ final class OffsetSync {
         result.copied().removeAll(result.kept());
         result.active().removeAll(result.kept());
         return result;
+    }
+
+    /** An offset that was deleted or changed here is committed again, although it has not changed at the source. */
+    private void forgetDeleted() {
+        Map<String, List<Key>> byGroup = committed.keySet().stream().collect(Collectors.groupingBy(Key::group));
+        for (List<String> some : Lists.partition(List.copyOf(byGroup.keySet()), GROUPS_AT_A_TIME)) {
+            Map<String, CompletionStage<Map<TopicPartition, Long>>> answers = new HashMap<>();
+            for (String group : some) answers.put(group, storedOffsets(group));
+            answers.forEach((group, answer) -> {
+                Map<TopicPartition, Long> stored = TargetCluster.await(answer);
+                for (Key key : byGroup.getOrDefault(group, List.of()))
+                    committed.computeIfPresent(
+                            key,
+                            (same, offset) ->
+                                    stored.getOrDefault(offset.partition(), -1L) == offset.offset() ? offset : null);
+            });
+        }
+    }
+
+    /** Empty if the coordinator does not answer; the commits that follow then report it. */
+    private CompletionStage<Map<TopicPartition, Long>> storedOffsets(String group) {
+        return context.groups()
+                .<GroupReply.OffsetsFetched>ask(
+                        group,
+                        replyTo -> new GroupCommand.FetchOffsets(GroupRequest.FetchOffsets.byAnybody(null), replyTo))
+                .thenApply(fetched -> fetched.offsets().stream()
+                        .collect(Collectors.toMap(known -> known.partition(), known -> known.offset(), Math::max)))
+                .exceptionally(unavailable -> Map.of());
     }
 
     private List<GroupRequest.OffsetToCommit> offsets(SourceCalls.Group group, Map<TopicPartition, Long> ends) {
