@@ -10,7 +10,10 @@ import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.MirrorMethods;
+import akkord.sharding.client.ServerRefusedException;
+import io.grpc.Status;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -30,6 +33,9 @@ import picocli.CommandLine.Spec;
         description = "Compare a mirror's topics with the source, record by record.",
         footer = {"", "The exit code is 1 if a partition differs.", "", "Example:", "  akkord mirror verify old"})
 final class MirrorVerifyCommand implements Callable<Integer> {
+
+    private static final Duration RETRY_AT_MOST = Duration.ofSeconds(30);
+    private static final long PAUSE_MILLIS = 200;
 
     @Mixin
     private final Connection connection = new Connection();
@@ -92,8 +98,7 @@ final class MirrorVerifyCommand implements Callable<Integer> {
         VerifyMirrorRequest.Builder request =
                 VerifyMirrorRequest.newBuilder().setName(name).setTopic(topic).setPartition(partition);
         while (true) {
-            VerifyMirrorResponse response =
-                    client.call(MirrorMethods.VERIFY, request.build(), MirrorCommand.ANSWER_WITHIN);
+            VerifyMirrorResponse response = callWithRetries(client, request.build());
             equal += response.getEqualRecords();
             compacted += response.getCompactedRecords();
             if (response.getDone()) {
@@ -101,6 +106,20 @@ final class MirrorVerifyCommand implements Callable<Integer> {
                 return response;
             }
             request.setFromOffset(response.getNextOffset()).setBelowOffset(response.getBelowOffset());
+        }
+    }
+
+    /** A long comparison outlasts changes of leader on both sides. */
+    private static VerifyMirrorResponse callWithRetries(AkkordClient client, VerifyMirrorRequest request)
+            throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + RETRY_AT_MOST.toNanos();
+        while (true) {
+            try {
+                return client.call(MirrorMethods.VERIFY, request, MirrorCommand.ANSWER_WITHIN);
+            } catch (ServerRefusedException refused) {
+                if (refused.code() != Status.Code.UNAVAILABLE || System.nanoTime() - deadlineNanos > 0) throw refused;
+            }
+            Thread.sleep(PAUSE_MILLIS);
         }
     }
 }

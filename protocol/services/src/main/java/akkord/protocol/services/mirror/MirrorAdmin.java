@@ -28,7 +28,6 @@ import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -118,13 +117,10 @@ final class MirrorAdmin {
 
     MirrorDescription resume(ResumeMirrorRequest in) {
         setState(in.getName(), MirrorImage.State.RUNNING);
-        List<TopicImage> stopped = context.topicsOf(in.getName(), MirroredTopic.Phase.MIRRORING).stream()
-                .filter(topic ->
-                        !Objects.requireNonNull(topic.mirror()).stopped().isEmpty())
-                .toList();
+        // The controller knows which partitions have stopped; this node's image may not show the latest yet.
         target.take(
                 in.getName(),
-                stopped,
+                context.topicsOf(in.getName(), MirroredTopic.Phase.MIRRORING),
                 topic -> in.getDiscard() ? new MirrorStep.Discard(topic.id()) : new MirrorStep.Retry(topic.id()));
         return describe(in.getName());
     }

@@ -9,6 +9,7 @@ import akkord.protocol.grpc.v1.MirrorPartition.State;
 import akkord.protocol.grpc.v1.PromoteMirrorRequest;
 import akkord.protocol.grpc.v1.PromoteMirrorResponse;
 import akkord.protocol.metadata.MirrorImage;
+import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.MirroredTopic.Phase;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.mirror.source.SourceCalls;
@@ -23,8 +24,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -101,6 +104,7 @@ final class Promotion {
         List<MirrorPartition> partitions = measure(chosen(Phase.MIRRORING));
         response.setMissingRecords(
                 partitions.stream().mapToLong(MirrorPartition::getLagRecords).sum());
+        noteUnaudited(chosen(Phase.MIRRORING));
         if (isForAll()) endMirror();
         finish();
     }
@@ -114,7 +118,11 @@ final class Promotion {
             TopicSync sync = new TopicSync(context, target, mirror, source);
             sync.apply();
             if (isForAll()) response.addAllNotes(sync.notes());
-            List<TopicImage> topics = chosen(Phase.MIRRORING);
+            List<TopicImage> all = chosen(Phase.MIRRORING);
+            Set<String> deleted = deletedAtSource(all, source, sync.metadata);
+            List<TopicImage> topics = all.stream()
+                    .filter(topic -> !deleted.contains(topic.name()))
+                    .toList();
             checkPartitionCounts(topics, sync.metadata);
             Map<TopicPartition, Long> ends = offsets(source, sync.metadata, topics, SourceClient.Bound.HIGH_WATERMARK);
             long quietUntilMillis = SteadyTime.millis() + context.settings().quietMillis();
@@ -124,6 +132,7 @@ final class Promotion {
             TargetCluster.sleep(quietUntilMillis - SteadyTime.millis());
             List<MirrorPartition> partitions = measure(topics);
             checkCopied(partitions, ends);
+            checkAudited(deleted);
             checkEqual(
                     ends,
                     offsets(source, sync.metadata, topics, SourceClient.Bound.LAST_STABLE),
@@ -133,9 +142,15 @@ final class Promotion {
                     ends,
                     offsets(source, sync.metadata, topics, SourceClient.Bound.HIGH_WATERMARK),
                     "the source's producers to stop");
-            if (MirrorContext.partitionsOf(chosen(Phase.MIRRORING)).size() != ends.size())
+            if (MirrorContext.partitionsOf(chosen(Phase.MIRRORING)).size()
+                            != MirrorContext.partitionsOf(all).size()
+                    || !deletedAtSource(all, source, sync.metadata).equals(deleted))
                 throw new NotYet("new topics or partitions");
-            target.take(name, topics, topic -> new MirrorStep.Seal(topic.id()));
+            for (String topic : new TreeSet<>(deleted))
+                response.addNotes("topic " + topic
+                        + " is deleted at the source, and is promoted with the records that it has here");
+            noteUnaudited(chosen(Phase.MIRRORING));
+            target.take(name, all, topic -> new MirrorStep.Seal(topic.id()));
             response.setIsChecked(true);
             try {
                 finish();
@@ -143,6 +158,34 @@ final class Promotion {
                 noteLateWrites(source, sync.metadata, topics, ends);
             }
         }
+    }
+
+    /** A list of all topics also lacks those that the user may not describe, so the missing ones are asked for by name. */
+    private static Set<String> deletedAtSource(List<TopicImage> topics, SourceCalls source, SourceMetadata listed)
+            throws SourceException {
+        List<String> missing = topics.stream()
+                .map(TopicImage::name)
+                .filter(topic -> !listed.topics().containsKey(topic))
+                .toList();
+        return missing.isEmpty() ? Set.of() : source.metadata(missing).unknownTopics();
+    }
+
+    private static boolean isUnaudited(TopicImage topic) {
+        return !Objects.requireNonNull(topic.mirror()).unaudited().isEmpty();
+    }
+
+    private void checkAudited(Set<String> deleted) throws NotYet {
+        for (TopicImage topic : chosen(Phase.MIRRORING))
+            if (isUnaudited(topic) && !deleted.contains(topic.name()))
+                throw new NotYet(
+                        "the keys of the compacted topic " + topic.name() + " to be compared with the source's");
+    }
+
+    private void noteUnaudited(List<TopicImage> topics) {
+        for (TopicImage topic : topics)
+            if (isUnaudited(topic))
+                response.addNotes("topic " + topic.name()
+                        + " has lagged behind the source's compaction, and may have keys that the source had deleted");
     }
 
     private static void checkPartitionCounts(List<TopicImage> topics, SourceMetadata metadata) throws NotYet {
@@ -169,10 +212,10 @@ final class Promotion {
         return offsets;
     }
 
-    private static void checkCopied(List<MirrorPartition> partitions, Map<TopicPartition, Long> ends) throws NotYet {
+    private void checkCopied(List<MirrorPartition> partitions, Map<TopicPartition, Long> ends) throws NotYet {
         long missing = 0;
         for (MirrorPartition partition : partitions)
-            if (partition.getState() == State.STATE_STOPPED)
+            if (partition.getState() == State.STATE_STOPPED && isStopStored(partition))
                 throw new RefusedException(
                         ErrorCode.POLICY_VIOLATION,
                         TargetCluster.key(partition) + " has stopped: " + partition.getProblem());
@@ -184,6 +227,13 @@ final class Promotion {
             missing += end - partition.getEndOffset();
         }
         if (missing > 0) throw new NotYet(missing + " records that are not copied yet");
+    }
+
+    /** A leader reports its stop until it has learned of a {@code resume}. */
+    private boolean isStopStored(MirrorPartition partition) {
+        TopicImage topic = context.metadata().image().topics().get(partition.getTopic());
+        MirroredTopic mirrored = topic == null ? null : topic.mirror();
+        return mirrored != null && mirrored.stopped().containsKey(partition.getPartition());
     }
 
     private static NotYet waitingFor(MirrorPartition partition, String what) {

@@ -1,6 +1,8 @@
 package akkord.protocol.services.mirror;
 
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.VerifyMirrorRequest;
 import akkord.protocol.grpc.v1.VerifyMirrorResponse;
@@ -55,6 +57,12 @@ final class Verification {
     VerifyMirrorResponse run(VerifyMirrorRequest in, boolean isPromoted) throws IOException {
         try (SourceCalls source = context.connect(mirror)) {
             SourceMetadata metadata = source.metadata(List.of(partition.topic()));
+            if (metadata.unknownTopics().contains(partition.topic()))
+                return VerifyMirrorResponse.newBuilder()
+                        .setDone(true)
+                        .setPartitions(partitions)
+                        .setDifference("the source has deleted the topic")
+                        .build();
             // Read before the source's end, so that it is above that only if the source has lost records.
             long localEnd = log.highWatermark();
             long sourceEnd = offset(source, metadata, SourceClient.Bound.HIGH_WATERMARK);
@@ -83,9 +91,14 @@ final class Verification {
     }
 
     private long offset(SourceCalls source, SourceMetadata metadata, SourceClient.Bound bound) throws SourceException {
-        return Objects.requireNonNull(
-                        source.offsets(metadata, List.of(partition), bound).get(partition))
-                .orThrow();
+        return valueOf(Objects.requireNonNull(
+                source.offsets(metadata, List.of(partition), bound).get(partition)));
+    }
+
+    /** The source's leader may be changing, so the error is one that the caller retries. */
+    private <T> T valueOf(SourceResult<T> result) throws SourceException {
+        if (result.value() != null || result.problem().equals(SourceResult.DENIED)) return result.orThrow();
+        throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, partition + ": " + result.problem());
     }
 
     /** Compares as far as one read of each side reaches, and returns that offset. */
@@ -98,7 +111,7 @@ final class Verification {
             long start = offset(source, metadata, SourceClient.Bound.START);
             if (start > from) return start;
         }
-        SourceRead read = result.orThrow();
+        SourceRead read = valueOf(result);
         if (read.beginsWithOldFormat())
             throw new SourceException("the source's records at offset " + from + " have an old message format");
         ByteBuffer theirs = read.wholeBatches();

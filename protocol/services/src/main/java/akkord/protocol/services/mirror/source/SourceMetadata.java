@@ -26,12 +26,14 @@ public final class SourceMetadata {
     private final Map<Integer, Node> brokers;
     private final Map<String, SourceTopic> topics = new TreeMap<>();
     private final Set<String> denied = new HashSet<>();
+    private final Set<String> unknown = new HashSet<>();
 
     SourceMetadata(MetadataResponse response) {
         clusterId = Objects.requireNonNullElse(response.clusterId(), "");
         brokers = response.brokersById();
         for (MetadataResponseTopic topic : response.data().topics()) {
             if (topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()) denied.add(topic.name());
+            else if (topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) unknown.add(topic.name());
             else if (topic.errorCode() == Errors.NONE.code()
                     && !topic.partitions().isEmpty())
                 topics.put(topic.name(), topic(topic, response.hasReliableLeaderEpochs()));
@@ -65,6 +67,11 @@ public final class SourceMetadata {
     /** By name. */
     public Map<String, SourceTopic> topics() {
         return topics;
+    }
+
+    /** The topics that were asked for by name and do not exist. Those that the user may not describe are not among them. */
+    public Set<String> unknownTopics() {
+        return unknown;
     }
 
     /** Null if the partition has no leader; {@link #whyNoLeader} says why. */
