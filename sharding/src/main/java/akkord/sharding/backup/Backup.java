@@ -3,7 +3,11 @@ package akkord.sharding.backup;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.DescribeMirrorRequest;
+import akkord.protocol.grpc.v1.ListMirrorsRequest;
+import akkord.protocol.grpc.v1.MirrorSummary;
 import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.MirrorMethods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
@@ -69,6 +73,7 @@ public final class Backup {
                     cut.getTopicsList().stream()
                             .filter(topic -> !topic.getCompacted())
                             .toList()));
+            remarkOnMirrors(cluster, copy.topicsWithCopiedMarkers());
             BackupContents.Builder whole = TopicSelection.withTopics(cut, copied).toBuilder();
             SchemaBackup.take(cluster, folder.schemas()).ifPresent(whole::setSchemas);
             if (topics.isEmpty()) SecurityBackup.take(cluster, folder, listener).ifPresent(whole::setSecurity);
@@ -76,6 +81,22 @@ public final class Backup {
             BackupContents contents = whole.build();
             folder.finish(contents);
             return contents;
+        }
+    }
+
+    /** The source's coordinators end these transactions, and markers do not say which belong together, so no cut can keep them whole. */
+    private void remarkOnMirrors(NodeClients cluster, Set<String> topics) throws IOException, InterruptedException {
+        if (topics.isEmpty()) return;
+        AkkordClient node = Retries.of(cluster::running).get(0);
+        for (MirrorSummary mirror : node.call(MirrorMethods.LIST, ListMirrorsRequest.getDefaultInstance())
+                .getMirrorsList()) {
+            DescribeMirrorRequest request =
+                    DescribeMirrorRequest.newBuilder().setName(mirror.getName()).build();
+            if (node.call(MirrorMethods.DESCRIBE, request).getPartitionsList().stream()
+                    .anyMatch(partition -> topics.contains(partition.getTopic())))
+                listener.remark("mirror " + mirror.getName()
+                        + " copies each partition by itself, so the backup may have its latest transactions in only some"
+                        + " of their partitions; back up the source to get them whole");
         }
     }
 

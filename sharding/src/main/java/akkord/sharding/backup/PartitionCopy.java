@@ -1,5 +1,6 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.batch.CopiedBatches;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupPiece;
@@ -10,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,7 @@ final class PartitionCopy {
     private final BackupFolder folder;
     private final @Nullable EarlierBackup earlier;
     private final BackupListener listener;
+    private final Set<String> withCopiedMarkers = new HashSet<>();
 
     /** @param earlier null for a full backup */
     PartitionCopy(Source source, BackupFolder folder, @Nullable EarlierBackup earlier, BackupListener listener) {
@@ -85,7 +89,7 @@ final class PartitionCopy {
             ByteBuffer bytes = read.bytes();
             if (!bytes.hasRemaining()) break;
             offset = RecordBatch.endOffset(bytes);
-            count(bytes);
+            count(topic, bytes);
             crc.update(bytes.duplicate());
             while (bytes.hasRemaining()) file.write(bytes);
         }
@@ -93,10 +97,16 @@ final class PartitionCopy {
         return true;
     }
 
-    private synchronized void count(ByteBuffer bytes) {
+    /** The topics in which the marker of a mirrored transaction was read. */
+    synchronized Set<String> topicsWithCopiedMarkers() {
+        return Set.copyOf(withCopiedMarkers);
+    }
+
+    private synchronized void count(BackupTopic topic, ByteBuffer bytes) {
         long records = 0;
         for (int at = 0; at < bytes.limit(); at += RecordBatch.sizeInBytes(bytes, at))
             if (!RecordBatch.isControl(bytes, at)) records += RecordBatch.recordCount(bytes, at);
+            else if (CopiedBatches.isCopied(RecordBatch.producerId(bytes, at))) withCopiedMarkers.add(topic.getName());
         listener.copied(records, bytes.limit());
     }
 }
