@@ -170,7 +170,8 @@ class BackupTest {
                         "restore",
                         Akkord.home()
                                 .resolve("src/test/resources/released/backup-0.2.0")
-                                .toString())
+                                .toString(),
+                        "--config=retention.ms=-1")
                 .succeeded();
         assertThat(offsets(node, "old")).containsExactly("2 c", "3 d", "4 e");
         assertThat(cluster.committed("old-readers")
@@ -206,7 +207,7 @@ class BackupTest {
             writePrices(producer, "old");
             writePrices(producer, "cut");
             Eventually.holds(
-                    "it is compacted", PATIENCE, () -> cluster.values("prices").size() <= 21);
+                    "it is compacted", PATIENCE, () -> !cluster.values("prices").contains("old 0"));
             TopicPartition partition = new TopicPartition("prices", 0);
             cluster.admin
                     .alterConsumerGroupOffsets("shop", Map.of(partition, new OffsetAndMetadata(25)))

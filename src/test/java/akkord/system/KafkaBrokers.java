@@ -133,6 +133,11 @@ final class KafkaBrokers implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
+    /** The address of the first broker's listener BROKERS. */
+    String internalServer() {
+        return "127.0.0.1:" + port(0, 1);
+    }
+
     @Override
     public void close() {
         List.copyOf(running.keySet()).forEach(this::kill9);

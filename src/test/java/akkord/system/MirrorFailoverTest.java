@@ -50,13 +50,15 @@ class MirrorFailoverTest {
 
     @Test
     void everyCommittedRecordIsAtItsOffsetAndAGroupMovesOverWithoutRepeats() throws Exception {
-        try (KafkaBrokers kafka = new KafkaBrokers(folder.resolve("kafka"), 3, List.of()).awaitReady();
+        try (KafkaBrokers kafka =
+                        new KafkaBrokers(folder.resolve("kafka"), 3, List.of("auto.leader.rebalance.enable=false"));
                 RunningCluster cluster =
                         RunningCluster.start(folder, 3, "-Dbroker.group.initial.rebalance.delay.ms=0");
                 MirroredCluster source = new MirroredCluster(kafka.servers(), Map.of());
                 MirroredCluster target = new MirroredCluster(
                         cluster.others().stream().map(RunningNode::kafkaServer).collect(Collectors.joining(",")),
                         Map.of())) {
+            kafka.awaitReady();
             awaitBrokers(source);
             source.create("payments", PARTITIONS, 3, Map.of("min.insync.replicas", "2"));
             source.create(

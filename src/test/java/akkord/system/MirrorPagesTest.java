@@ -10,6 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -105,8 +108,43 @@ class MirrorPagesTest {
             run(steps.get(4)).succeeded();
 
             assertThat(target.values("orders")).containsExactly("read", "unread", "the first order here");
-            assertThat(node.timesLogged("-secret")).isZero();
+            mirrorWithScramAndWithACertificate(kafka, source, target, login);
+            assertThat(node.timesLogged("-secret") + node.timesLogged("PRIVATE KEY"))
+                    .isZero();
         }
+    }
+
+    /** The other logins of docs/mirrors.md share this broker, whose start takes longer than they do. */
+    private void mirrorWithScramAndWithACertificate(
+            KafkaBrokers kafka, MirroredCluster source, MirroredCluster target, String login) throws Exception {
+        ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
+        source.admin
+                .alterUserScramCredentials(List.of(new UserScramCredentialUpsertion("mirror", scram, "scram-secret")))
+                .all()
+                .get();
+        // The broker applies its metadata in order, so it knows the user once it knows this topic.
+        source.create("secured", 1, 1, Map.of());
+        source.write("secured", "by SCRAM");
+        Path properties = folder.resolve("kafka.properties");
+        Files.writeString(
+                properties,
+                login.replace("=PLAIN", "=SCRAM-SHA-512")
+                        .replace("plain.Plain", "scram.Scram")
+                        .replace("mirror-secret", "scram-secret"));
+        run("akkord mirror create secured --topics secured --client-properties kafka.properties --from "
+                        + kafka.servers())
+                .succeeded();
+        target.awaitCopyOf(source, "secured");
+
+        Files.writeString(
+                properties,
+                login.replace("SASL_SSL", "SSL")
+                        + "\nssl.keystore.location=kafka.truststore.p12\nssl.keystore.password=changeit");
+        run("akkord mirror alter secured --client-properties kafka.properties --from " + kafka.internalServer())
+                .succeeded();
+        source.write("secured", "by certificate");
+        assertThat(run("akkord mirror promote secured").succeeded().out()).contains("Nothing is missing");
+        assertThat(target.values("secured")).containsExactly("by SCRAM", "by certificate");
     }
 
     /** Kafka's key store is the client's trust store too. */
@@ -121,14 +159,18 @@ class MirrorPagesTest {
 
     private static List<String> secured(Path store) {
         return List.of(
-                "listener.security.protocol.map=CLIENTS:SASL_SSL,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "listener.security.protocol.map=CLIENTS:SASL_SSL,BROKERS:SSL,CONTROLLER:PLAINTEXT",
                 "ssl.keystore.location=" + store,
                 "ssl.keystore.password=changeit",
-                "sasl.enabled.mechanisms=PLAIN",
+                "ssl.truststore.location=" + store,
+                "ssl.truststore.password=changeit",
+                "listener.name.brokers.ssl.client.auth=required",
+                "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512",
+                "listener.name.clients.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
                 "listener.name.clients.plain.sasl.jaas.config=" + PLAIN
                         + "user_admin=\"admin\" user_mirror=\"mirror-secret\";",
                 AUTHORIZER,
-                "super.users=User:admin;User:ANONYMOUS");
+                "super.users=User:admin;User:ANONYMOUS;User:CN=kafka");
     }
 
     private static Map<String, String> admin(Path store) {

@@ -16,6 +16,7 @@ import akkord.protocol.grpc.v1.MirrorSource;
 import akkord.protocol.grpc.v1.MirrorSummary;
 import akkord.protocol.grpc.v1.PauseMirrorRequest;
 import akkord.protocol.grpc.v1.PromoteMirrorRequest;
+import akkord.protocol.grpc.v1.PromoteMirrorResponse;
 import akkord.protocol.grpc.v1.ResumeMirrorRequest;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.MirrorMethods;
@@ -24,13 +25,16 @@ import akkord.system.monitor.Browser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -42,6 +46,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,6 +67,16 @@ class MirrorTest {
         "-Dakkord.mirror.truncation-grace=100ms", "-Dakkord.mirror.quiet-before-promotion=100ms",
                 "-Dakkord.mirror.retry-interval=100ms"
     };
+
+    private static final Map<String, String> QUICKLY_COMPACTED = Map.of(
+            "cleanup.policy",
+            "compact",
+            "segment.ms",
+            "1",
+            "min.cleanable.dirty.ratio",
+            "0",
+            "delete.retention.ms",
+            "1");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path folder;
@@ -129,9 +145,30 @@ class MirrorTest {
     }
 
     private MirrorPartition awaitState(String name, State state) throws InterruptedException {
-        Eventually.holds(name + " to be " + state, WITHIN, () -> describe(name).getPartitionsList().stream()
-                .anyMatch(one -> one.getState() == state));
-        return describe(name).getPartitions(0);
+        AtomicReference<List<MirrorPartition>> seen = new AtomicReference<>();
+        Eventually.holds(name + " to be " + state, WITHIN, () -> {
+            seen.set(describe(name).getPartitionsList());
+            return !seen.get().isEmpty() && seen.get().stream().allMatch(one -> one.getState() == state);
+        });
+        return seen.get().get(0);
+    }
+
+    private void awaitLogged(String part) {
+        Eventually.holds("the target to log: " + part, WITHIN, () -> targetNode.timesLogged(part) > 0);
+    }
+
+    /** Repeats a planned promotion until it is complete, and returns the response of the attempt that checked the source. */
+    private PromoteMirrorResponse promote(String name) {
+        AtomicReference<PromoteMirrorResponse> checked = new AtomicReference<>();
+        Eventually.holds("the promotion of " + name, WITHIN, () -> {
+            PromoteMirrorResponse response = client.call(
+                    MirrorMethods.PROMOTE,
+                    PromoteMirrorRequest.newBuilder().setName(name).build());
+            if (response.getIsChecked()) checked.set(response);
+            if (response.getWaitingFor().isEmpty()) return true;
+            throw new IllegalStateException("it waits for " + response.getWaitingFor());
+        });
+        return checked.get();
     }
 
     private void pause(String name) throws InterruptedException {
@@ -155,6 +192,20 @@ class MirrorTest {
                 .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(below)))
                 .all()
                 .get();
+    }
+
+    /** The first offsets of the source's batches that have a record or a marker. Consumers see no markers, so the files are read. */
+    private Stream<Long> storedAtSource(String topic) throws IOException {
+        List<Long> offsets = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(sourceNode.data())) {
+            for (Path file : files.toList()) {
+                if (!file.toString().contains(topic + "-0") || !file.toString().endsWith(".log")) continue;
+                for (RecordBatch batch : MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(file)))
+                        .batches()) if (batch.countOrNull() > 0) offsets.add(batch.baseOffset());
+            }
+        }
+        if (offsets.isEmpty()) throw new IOException("no batch of " + topic + " was found");
+        return offsets.stream();
     }
 
     private KafkaProducer<String, String> openTransaction(String topic, String value) {
@@ -239,6 +290,13 @@ class MirrorTest {
                 WITHIN,
                 () -> describe("offsets").getNotesList().toString().contains("offsets-here keeps its own"));
         assertThat(target.committed("offsets-here", "offsets").offset()).isOne();
+
+        target.admin
+                .deleteConsumerGroups(List.of("offsets-here", "offsets-moving"))
+                .all()
+                .get();
+        target.awaitCommitted("offsets-here", "offsets", 2);
+        target.awaitCommitted("offsets-moving", "offsets", 2);
     }
 
     @Test
@@ -339,6 +397,103 @@ class MirrorTest {
         source.write("overtaken", "e");
         target.awaitCopyOf(source, "overtaken");
         assertThat(target.read("overtaken")).isEqualTo(source.read("overtaken")).hasSize(2);
+    }
+
+    @Test
+    void aMirrorThatMaySkipLostRecordsContinuesAndReportsThem() throws Exception {
+        source.create("skipping", 1, 1, Map.of());
+        source.write("skipping", "a");
+        targetNode
+                .run(
+                        "mirror",
+                        "create",
+                        "skipping",
+                        "--from",
+                        source.servers,
+                        "--topics=skipping",
+                        "--skip-lost-records")
+                .succeeded();
+        target.awaitCopyOf(source, "skipping");
+        pause("skipping");
+        source.write("skipping", "b", "c", "d");
+        deleteAtSource("skipping", 3);
+
+        resume("skipping", false);
+
+        target.awaitCopyOf(source, "skipping");
+        assertThat(target.read("skipping")).isEqualTo(source.read("skipping")).hasSize(1);
+        awaitLogged("skipping-0 skips the offsets from 1 below 3");
+    }
+
+    @Test
+    void aCompactedMirrorThatHasMissedAMarkerOrATombstoneStopsUntilItIsCopiedAnew() throws Exception {
+        List<String> topics = List.of("lagging-harmless", "lagging-marker", "lagging-tombstone");
+        for (String topic : topics) {
+            source.create(topic, 1, 1, QUICKLY_COMPACTED);
+            source.write(topic, "kept", "hot");
+        }
+        try (KafkaProducer<String, String> producer = openTransaction("lagging-marker", "aborted")) {
+            client.call(MirrorMethods.CREATE, request("lagging").build());
+            for (String topic : topics) target.awaitCopyOf(source, topic);
+            pause("lagging");
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("lagging-marker", "hot", "committed"));
+            producer.commitTransaction();
+        }
+        try (KafkaProducer<String, String> producer = source.producer(Map.of())) {
+            producer.send(new ProducerRecord<>("lagging-tombstone", "kept", null))
+                    .get();
+            Eventually.holds("the source to compact the marker and the tombstone away", WITHIN, () -> {
+                for (String topic : topics)
+                    producer.send(new ProducerRecord<>(topic, "hot", "later")).get();
+                return storedAtSource("lagging-harmless").noneMatch(offset -> offset == 1 || offset == 2)
+                        && storedAtSource("lagging-marker").noneMatch(offset -> offset >= 1 && offset <= 4)
+                        && storedAtSource("lagging-tombstone").noneMatch(offset -> offset == 1 || offset == 2);
+            });
+        }
+
+        resume("lagging", false);
+
+        awaitLogged(
+                "lagging-marker-0 is not mirrored any more: the source has compacted away the end of the transaction at offset 2");
+        awaitLogged("lagging-tombstone-0 is not mirrored any more: outdated: the key at offset 0");
+        assertThat(target.values("lagging-marker")).doesNotContain("aborted");
+        resume("lagging", true);
+        assertThat(promote("lagging").getIsComplete()).isTrue();
+        assertThat(target.values("lagging-marker")).containsOnly("kept", "later");
+        assertThat(target.values("lagging-tombstone")).containsOnly("later");
+        assertThat(target.values("lagging-harmless")).contains("kept", "later");
+        assertThat(targetNode.timesLogged("lagging-harmless-0 is not mirrored")).isZero();
+    }
+
+    @Test
+    void aTopicThatTheSourceHasDeletedIsPromotedWithItsRecords() throws Exception {
+        source.create("deleted-not", 1, 1, Map.of());
+        mirror("deleted", "a");
+        source.admin.deleteTopics(List.of("deleted")).all().get();
+
+        PromoteMirrorResponse promoted = promote("deleted");
+
+        assertThat(promoted.getNotesList()).anyMatch(note -> note.contains("topic deleted is deleted at the source"));
+        target.write("deleted", "b");
+        assertThat(target.values("deleted")).containsExactly("a", "b");
+    }
+
+    @Test
+    void aBackupSaysThatMirroredTransactionsMayNotBeWhole() throws Exception {
+        mirror("backed-up", "a");
+        try (KafkaProducer<String, String> producer = openTransaction("backed-up", "b")) {
+            producer.commitTransaction();
+        }
+        Eventually.holds("the commit to be copied", WITHIN, () -> target.values("backed-up")
+                .contains("b"));
+
+        assertThat(targetNode
+                        .run("backup", folder.resolve("backup").toString(), "--topic=backed-up")
+                        .succeeded()
+                        .err())
+                .contains("mirror backed-up copies each partition by itself");
     }
 
     @Test
