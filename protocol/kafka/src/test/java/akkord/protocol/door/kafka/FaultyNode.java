@@ -52,6 +52,8 @@ public final class FaultyNode {
     /** What it knows of the cluster when it is asked for its table or context. */
     public MetadataImage image;
 
+    public BrokerSettings settings = BrokerSettings.DEFAULTS;
+
     public TransactionAccess transactions = TransactionAccess.NONE;
 
     /** What becomes of a question to the controller. */
@@ -100,7 +102,7 @@ public final class FaultyNode {
                         "nodeId", SELF,
                         "partitions", here,
                         "metadata", metadata,
-                        "settings", BrokerSettings.DEFAULTS,
+                        "settings", settings,
                         "transactions", transactions,
                         "controller", as(ControllerAccess.class, Map.of("ask", controllerAnswers)),
                         "names", (Function<Object, Object>) expression -> names.apply((String) expression)));

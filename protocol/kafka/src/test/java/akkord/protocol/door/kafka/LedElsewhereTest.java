@@ -2,6 +2,7 @@ package akkord.protocol.door.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.door.kafka.connection.EmbeddedConnection;
 import akkord.protocol.door.kafka.handler.Ids;
 import akkord.protocol.metadata.MetadataImage;
@@ -42,6 +43,7 @@ class LedElsewhereTest {
     private static final String HOST = "second.example";
     private static final int PORT = 9092;
     private static final String RACK = "b";
+    private static final String OWN_RACK = "a";
 
     private final FaultyNode node = new FaultyNode(2);
     private EmbeddedConnection client;
@@ -49,6 +51,8 @@ class LedElsewhereTest {
     @BeforeEach
     void anotherLeadsBothPartitions() {
         node.image = ledByAnother();
+        node.settings = BrokerSettings.of(
+                Map.of("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"));
         node.partitions.forEach(replica -> replica.role = Role.OFFLINE);
         client = new EmbeddedConnection(node.table());
     }
@@ -60,11 +64,18 @@ class LedElsewhereTest {
 
     private static MetadataImage ledByAnother() {
         NodeImage leader = new NodeImage(LEADER, "second", HOST, PORT, 8080, 25520, RACK, "test", NodeStatus.UP);
+        NodeImage self = new NodeImage(
+                FaultyNode.SELF, "first", "first.example", PORT, 8080, 25520, OWN_RACK, "test", NodeStatus.UP);
         List<Integer> replicas = List.of(FaultyNode.SELF, LEADER);
         PartitionImage led = new PartitionImage(LEADER, LEADER_EPOCH, 1, replicas, replicas);
         TopicImage topic = new TopicImage(FaultyNode.TOPIC, FaultyNode.ID, false, Map.of(), List.of(led, led));
         return MetadataImage.of(
-                1, "cluster", LEADER, Map.of(LEADER, leader), Map.of(FaultyNode.TOPIC, topic), Map.of());
+                1,
+                "cluster",
+                LEADER,
+                Map.of(LEADER, leader, FaultyNode.SELF, self),
+                Map.of(FaultyNode.TOPIC, topic),
+                Map.of());
     }
 
     @ParameterizedTest
@@ -129,6 +140,18 @@ class LedElsewhereTest {
                 .allSatisfy(data -> assertNamesTheLeader(data, Errors.NOT_LEADER_OR_FOLLOWER));
     }
 
+    /** librdkafka stays with a follower that only refuses, for five minutes. */
+    @ParameterizedTest
+    @CsvSource({"a, 2", "b, -1"})
+    void aFollowerThatCannotServeNamesTheLeaderAsPreferredToConsumersOfItsRack(String rack, int preferred) {
+        assertThat(fetch(11, -1, rack).responses().get(0).partitions())
+                .hasSize(2)
+                .allSatisfy(data -> {
+                    assertThat(Errors.forCode(data.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+                    assertThat(data.preferredReadReplica()).isEqualTo(preferred);
+                });
+    }
+
     private static void assertNamesTheLeader(PartitionData data, Errors why) {
         assertThat(Errors.forCode(data.errorCode())).isEqualTo(why);
         assertThat(data.currentLeader().leaderId()).isEqualTo(LEADER);
@@ -136,6 +159,10 @@ class LedElsewhereTest {
     }
 
     private FetchResponseData fetch(int version, int knownEpoch) {
+        return fetch(version, knownEpoch, "");
+    }
+
+    private FetchResponseData fetch(int version, int knownEpoch, String rack) {
         FetchTopic topic = new FetchTopic().setTopic(FaultyNode.TOPIC).setTopicId(Ids.wire(FaultyNode.ID));
         for (int partition = 0; partition < 2; partition++)
             topic.partitions()
@@ -144,6 +171,7 @@ class LedElsewhereTest {
                             .setCurrentLeaderEpoch(knownEpoch)
                             .setPartitionMaxBytes(1000));
         FetchRequestData request = new FetchRequestData()
+                .setRackId(rack)
                 .setSessionEpoch(-1)
                 .setMinBytes(1)
                 .setMaxBytes(1000)

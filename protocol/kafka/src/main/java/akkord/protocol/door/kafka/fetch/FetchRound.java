@@ -94,6 +94,8 @@ public final class FetchRound {
         Leaders.Found found = find(target);
         if (found instanceof Leaders.Found.Refused refused) refuse(data, refused.why());
         if (found instanceof Leaders.Found.Leader leader) read(leader, wanted, data);
+        if (near != null && data.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code())
+            data.setPreferredReadReplica(near.leaderToReturnTo(target.key()));
         return new Read(target, data, found);
     }
 

@@ -44,8 +44,7 @@ record NearReplicas(FetchContext context, String rack, String listener) {
     /** This node's replica if it may serve the consumer as a follower; otherwise null. */
     Leaders.Found.@Nullable Leader follower(PartitionKey key, int epoch) {
         MetadataImage image = context.metadata().image();
-        boolean byId = key.topic().isEmpty();
-        String topic = byId ? image.topicNames().get(key.id()) : key.topic();
+        String topic = topic(image, key);
         if (topic == null || !isNear(image, context.nodeId())) return null;
         TopicPartition name = new TopicPartition(topic, key.partition());
         LocalPartition local = context.partitions().find(name);
@@ -63,6 +62,30 @@ record NearReplicas(FetchContext context, String rack, String listener) {
                 // A node that is cut off does not learn that it has left the in-sync replicas.
                 && !local.lease().hasExpired(view);
         return log != null && isCurrent && isInSync ? new Leaders.Found.Leader(local, view, log) : null;
+    }
+
+    /**
+     * The leader, if this node may have been the consumer's follower; otherwise {@link #NONE}. An error alone does not move librdkafka
+     * off a follower while the leader stays the same, so the response also names the leader as the preferred replica.
+     */
+    int leaderToReturnTo(PartitionKey key) {
+        MetadataImage image = context.metadata().image();
+        String topic = topic(image, key);
+        if (topic == null || !context.settings().selectsReplicasByRack() || !isInRack(image, context.nodeId()))
+            return NONE;
+        return image.partition(new TopicPartition(topic, key.partition()))
+                .filter(partition -> partition.hasLeader() && partition.leader() != context.nodeId())
+                .map(PartitionImage::leader)
+                .orElse(NONE);
+    }
+
+    private static @Nullable String topic(MetadataImage image, PartitionKey key) {
+        return key.topic().isEmpty() ? image.topicNames().get(key.id()) : key.topic();
+    }
+
+    private boolean isInRack(MetadataImage image, int nodeId) {
+        NodeImage node = image.nodes().get(nodeId);
+        return node != null && rack.equals(node.rack());
     }
 
     private boolean isNear(MetadataImage image, int nodeId) {
