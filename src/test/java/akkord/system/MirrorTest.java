@@ -28,9 +28,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -56,10 +58,13 @@ import org.junit.jupiter.api.io.TempDir;
 class MirrorTest {
 
     private static final String[] QUICK = {
-        "-Dakkord.mirror.topics-interval=200ms", "-Dakkord.mirror.offsets-interval=100ms",
-                "-Dakkord.mirror.schemas-interval=200ms",
-        "-Dakkord.mirror.truncation-grace=100ms", "-Dakkord.mirror.quiet-before-promotion=100ms",
-                "-Dakkord.mirror.retry-interval=100ms"
+        "-Dakkord.mirror.topics-interval=200ms",
+        "-Dakkord.mirror.offsets-interval=100ms",
+        "-Dakkord.mirror.schemas-interval=200ms",
+        "-Dakkord.mirror.truncation-grace=100ms",
+        "-Dakkord.mirror.quiet-before-promotion=100ms",
+        "-Dakkord.mirror.retry-interval=100ms",
+        "-Dakkord.mirror.response-size-max=800KiB"
     };
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -355,6 +360,23 @@ class MirrorTest {
         Eventually.holds("the new topic to be copied", WITHIN, () -> describe("recreated").getPartitionsList().stream()
                 .anyMatch(partition -> partition.getEndOffset() == 2));
         assertThat(target.values("recreated")).containsExactly("x", "y");
+    }
+
+    @Test
+    void aBatchThatIsTooLargeStopsOnlyItsPartition() throws Exception {
+        source.create("large-neighbour", 1, 1, Map.of());
+        mirror("large", "a");
+        byte[] noise = new byte[700_000];
+        new Random(1).nextBytes(noise);
+
+        try (KafkaProducer<String, String> producer = source.producer(Map.of())) {
+            producer.send(new ProducerRecord<>("large", Base64.getEncoder().encodeToString(noise)))
+                    .get();
+        }
+        source.write("large-neighbour", "x", "y");
+
+        assertThat(awaitState("large", State.STATE_STOPPED).getProblem()).contains("offset 1", "too large");
+        target.awaitCopyOf(source, "large-neighbour");
     }
 
     @Test

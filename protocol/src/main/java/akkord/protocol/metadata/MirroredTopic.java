@@ -67,7 +67,9 @@ public record MirroredTopic(
                     "the source's records at offset " + offset
                             + " have a message format from before Kafka 0.11, which cannot be mirrored";
                 case UNUSABLE ->
-                    "the source's batch at or after offset " + offset + " is damaged, or too large to copy";
+                    "the source's batch at or after offset " + offset
+                            + " is damaged, or too large for this node's heap or for akkord.mirror.response-size-max;"
+                            + " `akkord mirror resume` tries again";
             };
         }
     }

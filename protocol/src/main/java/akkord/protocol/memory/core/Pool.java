@@ -32,7 +32,7 @@ public enum Pool {
     MQTT_STATE(Area.HEAP, 6),
     /** Temporary queues with their messages. Never waits. */
     TEMPORARY_QUEUES(Area.HEAP, 4),
-    /** Batches that mirrors have fetched and the partitions have not written yet. Never waits for clients. */
+    /** Responses of the mirrors' sources, until the partitions have written their batches. Never waits for clients. */
     MIRRORED(Area.HEAP, 4),
     /** The objects of decoded Kafka requests. */
     KAFKA_DECODED(Area.HEAP, 8),

@@ -302,14 +302,17 @@ final class MirrorFetcher implements Runnable {
         SourceClient.FetchLimits limits = context.settings().fetch();
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         List<PartitionFeed> locating = new ArrayList<>();
+        Map<TopicPartition, Long> alone = null;
         boolean isWanted = false;
         for (PartitionFeed feed : led) {
             long next = feed.next(nowMillis);
             if (next == PartitionMirror.RANGE) locating.add(feed);
+            else if (next >= 0 && feed.fetchesAlone()) alone = Map.of(feed.partition, next);
             else if (next >= 0) offsets.put(feed.partition, next);
             else isWanted |= feed.isDueSoon(nowMillis, limits.waitMillis());
         }
         if (!locating.isEmpty()) locate(connected, known, broker, locating);
+        else if (alone != null) fetch(connected, known, broker, led, alone, SHORT_WAIT_MILLIS);
         else if (!offsets.isEmpty())
             fetch(connected, known, broker, led, offsets, isWanted ? SHORT_WAIT_MILLIS : limits.waitMillis());
     }
@@ -377,11 +380,14 @@ final class MirrorFetcher implements Runnable {
                         SourceResult<SourceRead> result = results.get(feed.partition);
                         if (result == null || !isCurrent(feed, known)) continue;
                         SourceRead read = result.value();
-                        if (read == null) failed(feed, result.problem());
+                        long offset = Objects.requireNonNull(offsets.get(feed.partition));
+                        if (result.problem().equals(SourceResult.TOO_LARGE))
+                            feed.onTooLarge(offset, offsets.size() == 1);
+                        else if (read == null) failed(feed, result.problem());
                         else {
                             if (bytesPerSecond > 0) rate.take(read.batches().remaining());
                             copiedBytes.add(read.batches().remaining());
-                            feed.onRead(Objects.requireNonNull(offsets.get(feed.partition)), read);
+                            feed.onRead(offset, read);
                         }
                     }
                 });

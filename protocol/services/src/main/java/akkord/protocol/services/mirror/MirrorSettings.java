@@ -1,5 +1,6 @@
 package akkord.protocol.services.mirror;
 
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.services.mirror.core.PartitionMirror;
 import akkord.protocol.services.mirror.source.SourceClient;
 import akkord.protocol.services.mirror.source.SourceLimits;
@@ -19,13 +20,16 @@ public record MirrorSettings(
         int aclsMax,
         int callsMax) {
 
-    public static MirrorSettings from(Config all) {
+    public static MirrorSettings from(Config all, MemoryBudget memory) {
         Config mirror = all.getConfig("akkord.mirror");
+        // A comparison holds a batch of each side.
+        int responseBytesMax = (int)
+                Math.min(bytes(mirror, "response-size-max"), memory.limits().heapBytes() / 2);
         return new MirrorSettings(
-                new SourceLimits((int) millis(mirror, "request-timeout"), bytes(mirror, "response-size-max")),
+                new SourceLimits((int) millis(mirror, "request-timeout"), responseBytesMax, memory),
                 new SourceClient.FetchLimits(
                         (int) millis(mirror, "fetch-wait"),
-                        bytes(mirror, "fetch-size"),
+                        Math.min(bytes(mirror, "fetch-size"), responseBytesMax / 2),
                         bytes(mirror, "partition-fetch-size")),
                 new PartitionMirror.Limits(
                         bytes(mirror, "unacknowledged-size-max"), mirror.getInt("unacknowledged-appends-max"),

@@ -73,6 +73,7 @@ final class PartitionFeed {
     private long retryMillis = RETRY_MILLIS_MIN;
     private boolean isSealing;
     private boolean isSealed;
+    private boolean fetchesAlone;
 
     /** @param former the partition's previous feed on this node, whose last sight of the source is kept */
     PartitionFeed(
@@ -139,6 +140,7 @@ final class PartitionFeed {
     }
 
     void onRead(long offset, SourceRead read) {
+        if (core.isCopying()) fetchesAlone = false;
         if (onlyWatches()) return;
         try {
             run(core.onRead(offset, read, System.currentTimeMillis()));
@@ -155,6 +157,18 @@ final class PartitionFeed {
         else core.onSourceError();
         backOff(reason);
         publish();
+    }
+
+    /** Whether its next fetch has to show if it is the partition with a batch above the limit. */
+    boolean fetchesAlone() {
+        return fetchesAlone;
+    }
+
+    /** @param wasAlone whether the fetch had no other partition */
+    void onTooLarge(long offset, boolean wasAlone) {
+        fetchesAlone = !wasAlone;
+        if (wasAlone) run(List.of(new MirrorEffect.Stop(new MirroredTopic.Stop(MirroredTopic.Cause.UNUSABLE, offset))));
+        onProblem("");
     }
 
     /** The log of another leader, or of another epoch, is compared again, also if no request has failed. */

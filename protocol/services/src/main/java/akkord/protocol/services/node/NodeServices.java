@@ -478,7 +478,7 @@ public final class NodeServices {
                 context.events(),
                 NodeMemory.of(system),
                 peers::of,
-                MirrorSettings.from(system.settings().config()));
+                MirrorSettings.from(system.settings().config(), NodeMemory.of(system)));
     }
 
     private static Balance balance(DoorContext context) {

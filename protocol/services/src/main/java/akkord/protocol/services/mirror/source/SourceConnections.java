@@ -15,7 +15,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientResponse;
-import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.ManualMetadataUpdater;
 import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
@@ -25,8 +24,10 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelBuilder;
+import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -50,6 +51,8 @@ final class SourceConnections implements AutoCloseable {
             Consumer<SourceResult<ClientResponse>> reply) {}
 
     private final Metrics metrics;
+    private final ResponseMemory memory;
+    private final Selector selector;
     private final NetworkClient client;
     private final int timeoutMillis;
     private final List<Unsent> unsent = new ArrayList<>();
@@ -65,22 +68,26 @@ final class SourceConnections implements AutoCloseable {
         LogContext context = new LogContext("[mirror " + mirror + "] ");
         ChannelBuilder channels;
         try {
-            channels = ClientUtils.createChannelBuilder(SourceProperties.config(source), Time.SYSTEM, context);
+            channels = SourceChannels.of(SourceProperties.config(source), context);
         } catch (KafkaException | IllegalArgumentException unusable) {
             throw new SourceException(
                     "the client properties cannot be used: check the certificates, the key, its password and the login");
         }
         timeoutMillis = limits.timeoutMillis();
         metrics = new Metrics();
-        Selector selector = new Selector(
-                limits.responseBytesMax(),
+        memory = new ResponseMemory(channels, limits, this::wakeUp);
+        selector = new Selector(
+                NetworkReceive.UNLIMITED,
                 IDLE_MILLIS,
+                Selector.NO_FAILED_AUTHENTICATION_DELAY,
                 metrics,
                 Time.SYSTEM,
                 "mirror",
                 Map.of(),
                 false,
-                channels,
+                false,
+                memory,
+                memory.ofSelector(),
                 context);
         client = new NetworkClient(
                 selector,
@@ -119,6 +126,7 @@ final class SourceConnections implements AutoCloseable {
         for (Node broker : addresses.values())
             if (connecting.contains(broker.id()) && client.connectionFailed(broker)) failUnsent(broker);
         for (Runnable reply = replies.poll(); reply != null; reply = replies.poll()) reply.run();
+        memory.endPoll(selector);
     }
 
     private boolean sendOrFail(Unsent next, long now) {
@@ -152,6 +160,8 @@ final class SourceConnections implements AutoCloseable {
 
     private SourceResult<ClientResponse> result(Node broker, ClientResponse response) {
         if (response.hasResponse()) return SourceResult.of(response);
+        if (response.requestHeader().apiKey() == ApiKeys.FETCH && memory.wasOversized(broker.idString()))
+            return SourceResult.failed(SourceResult.TOO_LARGE);
         if (response.versionMismatch() != null)
             return SourceResult.failed(name(broker) + " is too old, a mirror needs Kafka 2.1 or later: "
                     + response.versionMismatch().getMessage());

@@ -15,6 +15,10 @@ public record SourceResult<T>(@Nullable T value, String problem) {
     /** The problem of a user without the right to read. */
     public static final String DENIED = "the source does not allow the mirror's user to read the topic";
 
+    /** The problem of all partitions of a fetch, if the first batch of one is above the limit. */
+    public static final String TOO_LARGE =
+            "the source has a batch that is too large for this node's heap, or for akkord.mirror.response-size-max";
+
     static <T> SourceResult<T> of(T value) {
         return new SourceResult<>(value, "");
     }
