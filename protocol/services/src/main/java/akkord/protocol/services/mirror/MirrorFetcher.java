@@ -92,10 +92,10 @@ final class MirrorFetcher implements Runnable {
         this.memory = context.memory().open(Pool.MIRRORED);
     }
 
-    /** Any thread. */
+    /** Any thread. Leaves out a leader that was paused or cut off, whose old end would set the offsets of groups back. */
     List<MirrorPartition> describe() {
         return feeds.values().stream()
-                .filter(this::leads)
+                .filter(feed -> leads(feed) && !feed.local.lease().hasExpired(feed.local.view()))
                 .map(PartitionFeed::describe)
                 .toList();
     }
