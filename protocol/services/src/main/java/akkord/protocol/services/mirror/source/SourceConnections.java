@@ -176,7 +176,8 @@ final class SourceConnections implements AutoCloseable {
     private static String disconnected(Node broker, @Nullable AuthenticationException refused) {
         if (refused instanceof SslAuthenticationException)
             return "the TLS handshake with " + name(broker) + " has failed: "
-                    + Throwables.getRootCause(refused).getMessage();
+                    + Throwables.getRootCause(refused).getMessage()
+                    + "; check the trust store, and the key store if the source requires a client certificate";
         if (refused != null) return name(broker) + " refuses the login: " + refused.getMessage();
         return name(broker) + " is unreachable, or has closed the connection: check the address and security.protocol";
     }
