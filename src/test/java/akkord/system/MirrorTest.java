@@ -149,13 +149,17 @@ class MirrorTest {
                 DescribeMirrorRequest.newBuilder().setName(name).build());
     }
 
-    private MirrorPartition awaitState(String name, State state) throws InterruptedException {
-        AtomicReference<List<MirrorPartition>> seen = new AtomicReference<>();
+    /** Returns the first partition of the mirror that has the state. */
+    private MirrorPartition awaitState(String name, State state) {
+        AtomicReference<MirrorPartition> found = new AtomicReference<>();
         Eventually.holds(name + " to be " + state, WITHIN, () -> {
-            seen.set(describe(name).getPartitionsList());
-            return !seen.get().isEmpty() && seen.get().stream().allMatch(one -> one.getState() == state);
+            describe(name).getPartitionsList().stream()
+                    .filter(one -> one.getState() == state)
+                    .findFirst()
+                    .ifPresent(found::set);
+            return found.get() != null;
         });
-        return seen.get().get(0);
+        return found.get();
     }
 
     private void awaitLogged(String part) {
@@ -180,7 +184,8 @@ class MirrorTest {
         client.call(
                 MirrorMethods.PAUSE,
                 PauseMirrorRequest.newBuilder().setName(name).build());
-        awaitState(name, State.STATE_PAUSED);
+        Eventually.holds(name + " to be paused", WITHIN, () -> describe(name).getPartitionsList().stream()
+                .allMatch(one -> one.getState() == State.STATE_PAUSED));
     }
 
     private void resume(String name, boolean discard) throws InterruptedException {
@@ -477,6 +482,10 @@ class MirrorTest {
         source.create("deleted-not", 1, 1, Map.of());
         mirror("deleted", "a");
         source.admin.deleteTopics(List.of("deleted")).all().get();
+        Eventually.holds(
+                "the source to forget the topic",
+                WITHIN,
+                () -> !source.admin.listTopics().names().get().contains("deleted"));
 
         PromoteMirrorResponse promoted = promote("deleted");
 
