@@ -96,10 +96,10 @@ final class MirrorFetcher implements Runnable {
         this.memory = context.memory().open(Pool.MIRRORED);
     }
 
-    /** Any thread. Leaves out a leader that was paused or cut off, whose old end would set the offsets of groups back. */
+    /** Any thread. */
     List<MirrorPartition> describe() {
         return feeds.values().stream()
-                .filter(feed -> leads(feed) && !feed.local.lease().hasExpired(feed.local.view()))
+                .filter(this::leads)
                 .map(PartitionFeed::describe)
                 .toList();
     }
