@@ -30,7 +30,7 @@ final class Verification {
 
     private static final long RUN_MILLIS = 3_000;
     private static final int READ_BYTES = 1 << 20;
-    private static final SourceClient.FetchLimits FETCH = new SourceClient.FetchLimits(100, READ_BYTES, READ_BYTES);
+    private static final int FETCH_WAIT_MILLIS = 100;
 
     private final MirrorContext context;
     private final MirrorImage mirror;
@@ -97,15 +97,19 @@ final class Verification {
 
     /** The source's leader may be changing, so the error is one that the caller retries. */
     private <T> T valueOf(SourceResult<T> result) throws SourceException {
-        if (result.value() != null || result.problem().equals(SourceResult.DENIED)) return result.orThrow();
+        if (result.value() != null
+                || result.problem().equals(SourceResult.DENIED)
+                || result.problem().equals(SourceResult.TOO_LARGE)) return result.orThrow();
         throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, partition + ": " + result.problem());
     }
 
     /** Compares as far as one read of each side reaches, and returns that offset. */
     private long step(SourceCalls source, SourceMetadata metadata, long from, long below) throws IOException {
         if (from < log.startOffset()) return log.startOffset();
+        int bytesMax = Math.min(READ_BYTES, context.settings().fetch().bytesMax());
+        SourceClient.FetchLimits limits = new SourceClient.FetchLimits(FETCH_WAIT_MILLIS, bytesMax, bytesMax);
         SourceResult<SourceRead> result =
-                source.fetch(metadata, Map.of(partition, from), FETCH).get(partition);
+                source.fetch(metadata, Map.of(partition, from), limits).get(partition);
         if (result == null) return from;
         if (result.problem().equals(SourceResult.OUT_OF_RANGE)) {
             long start = offset(source, metadata, SourceClient.Bound.START);
