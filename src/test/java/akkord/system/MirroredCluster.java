@@ -37,7 +37,7 @@ final class MirroredCluster implements AutoCloseable {
         admin = Admin.create(common);
     }
 
-    /** Returns when every partition has a leader that serves it. */
+    /** Returns when one broker knows all partitions. */
     void create(String topic, int partitions, int replicas, Map<String, String> settings) throws Exception {
         admin.createTopics(List.of(new NewTopic(topic, partitions, (short) replicas).configs(settings)))
                 .all()
@@ -87,9 +87,12 @@ final class MirroredCluster implements AutoCloseable {
     /** The committed records, by partition and offset. */
     List<Line> read(String topic) {
         try (KafkaConsumer<String, String> consumer = consumer(Map.of())) {
-            List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
-                    .map(one -> new TopicPartition(topic, one.partition()))
-                    .toList();
+            List<TopicPartition> partitions = new ArrayList<>();
+            // The broker that this consumer asks may not know a new topic yet.
+            Eventually.holds("topic " + topic + " to be known at " + servers, WITHIN, () -> {
+                consumer.partitionsFor(topic).forEach(one -> partitions.add(new TopicPartition(topic, one.partition())));
+                return !partitions.isEmpty();
+            });
             consumer.assign(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
             List<Line> lines = new ArrayList<>();
