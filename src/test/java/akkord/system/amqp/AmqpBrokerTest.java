@@ -96,11 +96,13 @@ class AmqpBrokerTest {
         declare(other, true, Map.of());
         declare(name, true, Map.of());
         send(channel, "", name, "small");
+        assertThat(channel.messageCount(name)).isOne();
+        channel.basicPublish("", name, null, new byte[BUDGET_BYTES]);
+        assertThat(channel.messageCount(name)).isEqualTo(2);
+        // The node reads both messages before it delivers the first, and the prefetch then holds back the large one.
         channel.basicQos(1, true);
         Inbox inbox = consume(channel, name, false);
         long small = inbox.next().getEnvelope().getDeliveryTag();
-        channel.basicPublish("", name, null, new byte[BUDGET_BYTES]);
-        channel.basicQos(1, true);
 
         AtomicInteger sent = new AtomicInteger();
         Eventually.holds("the publisher is blocked", WITHIN, () -> {
@@ -226,6 +228,7 @@ class AmqpBrokerTest {
                         .out()
                         .lines())
                 .containsExactly("from AMQP", "from the topic");
+        channel.exchangeDelete(name);
     }
 
     /** It is here because the clients of the other tests of AMQP 1.0 could miss so short a timeout. */

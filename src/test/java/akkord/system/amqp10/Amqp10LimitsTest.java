@@ -23,9 +23,12 @@ import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transactions.Declare;
+import org.apache.qpid.protonj2.types.transactions.Declared;
 import org.apache.qpid.protonj2.types.transport.Close;
+import org.apache.qpid.protonj2.types.transport.Disposition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -157,7 +160,12 @@ class Amqp10LimitsTest {
         try (RawClient client = started().write(frame(sender(0, null).setTarget(new Coordinator())))) {
             for (int id = 0; id <= LIMIT; id++) client.write(frame(transfer(0, id), new AmqpValue<>(new Declare())));
 
-            assertThat(client.finish()).contains("amqp:resource-limit-exceeded", LIMIT + " open transactions");
+            for (int id = 0; id < LIMIT; id++)
+                assertThat(client.await(Disposition.class).getState()).isInstanceOf(Declared.class);
+            assertThat(client.await(Disposition.class).getState())
+                    .isInstanceOfSatisfying(Rejected.class, refused -> assertThat(
+                                    refused.getError().toString())
+                            .contains("amqp:resource-limit-exceeded", LIMIT + " open transactions"));
         }
     }
 
