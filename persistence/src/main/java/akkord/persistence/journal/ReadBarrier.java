@@ -61,10 +61,23 @@ final class ReadBarrier {
         if (current == null) return;
         leader.append(NOTHING, System.nanoTime() + tuning.writeTimeout().toNanos())
                 .whenComplete((appended, failure) -> send())
-                .thenCompose(appended -> applied.await(appended.index(), tuning.writeTimeout()))
+                .thenCompose(appended -> awaitApplied(appended.index()))
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) current.complete(null);
                     else current.completeExceptionally(failure);
                 });
+    }
+
+    /** A follower learns of a commit only with the next entry or heartbeat, so a second entry saves it up to a heartbeat's interval. */
+    private CompletableFuture<Void> awaitApplied(long index) {
+        CompletableFuture<Void> reached = applied.await(index, tuning.writeTimeout());
+        if (!reached.isDone() && !isInFlight())
+            leader.append(NOTHING, System.nanoTime() + tuning.callTimeout().toNanos())
+                    .exceptionally(leftToTheHeartbeat -> null);
+        return reached;
+    }
+
+    private synchronized boolean isInFlight() {
+        return inFlight;
     }
 }

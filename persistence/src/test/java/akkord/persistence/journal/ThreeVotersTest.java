@@ -52,6 +52,20 @@ class ThreeVotersTest {
                 .hasValue(cluster.leader().id());
     }
 
+    /** Without the second entry each read would wait for a heartbeat. One that comes in time makes the entry unnecessary. */
+    @BesideOthers
+    void aFollowersReadSendsAnotherEntryToLearnOfTheCommit() throws Exception {
+        three("");
+        Node follower = cluster.follower();
+        int reads = 30;
+        follower.read("a");
+        long before = follower.journal().committedBelow();
+
+        for (int read = 0; read < reads; read++) follower.read("a");
+
+        assertThat(follower.journal().committedBelow() - before).isGreaterThan(reads);
+    }
+
     @BesideOthers
     void aWriteOfManyFramesIsForwardedAndReplicated() throws Exception {
         three("");
