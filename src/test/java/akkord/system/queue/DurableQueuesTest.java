@@ -192,6 +192,18 @@ class DurableQueuesTest {
     }
 
     @Test
+    void aNewConsumerBeginsWithTheHighestPriorityThatWasConfirmed() throws Exception {
+        declare("ranked", QueueOptions.builder().priorityMax(5), "low");
+
+        for (int round = 0; round < 20; round++) {
+            publish("ranked", message("high", PRIORITY, "5"));
+            Inbox inbox = new Inbox(queues, "ranked", 1);
+            assertThat(inbox.accept(1)).as("round %d", round).containsExactly("high");
+            await(inbox.subscription.close());
+        }
+    }
+
+    @Test
     void rejectedFailedDroppedAndExpiredMessagesBecomeDeadLetters() throws Exception {
         declare(
                 "picky",

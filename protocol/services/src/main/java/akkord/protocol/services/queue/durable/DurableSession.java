@@ -98,7 +98,23 @@ final class DurableSession implements Queues {
 
     @Override
     public CompletionStage<Subscription> consume(String name, ConsumeOptions options, DeliveryListener listener) {
-        return with(name, queue -> subscribe(queue, options, listener).start());
+        return with(
+                name,
+                queue -> queue.options().priorityMax() == 0
+                        ? subscribe(queue, options, listener).start()
+                        : subscribeAfterCatchUp(queue, options, listener));
+    }
+
+    /**
+     * A confirmed message that the keeper does not know yet would be overtaken by those of a lower priority. If the keeper cannot catch up,
+     * the consumer still gets the messages that it knows.
+     */
+    private CompletionStage<Subscription> subscribeAfterCatchUp(
+            StoredQueue queue, ConsumeOptions options, DeliveryListener listener) {
+        return node.keepers
+                .catchUp(queue)
+                .handle((end, behind) -> subscribe(queue, options, listener))
+                .thenCompose(DurableSubscription::start);
     }
 
     @Override
