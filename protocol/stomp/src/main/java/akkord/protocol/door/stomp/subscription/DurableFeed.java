@@ -70,6 +70,9 @@ final class DurableFeed implements Feed {
     private @Nullable CompletableFuture<Void> inFlight;
     private @Nullable BoundedSourceQueue<List<Acknowledgement>> requests;
 
+    /** Completes when the member has stopped reading, and has sent its release and its leave. Never fails. */
+    private CompletionStage<Void> left = completedFuture(null);
+
     private @Nullable Future<?> renewal;
     private @Nullable Throwable failure;
     private boolean isClosed;
@@ -95,20 +98,21 @@ final class DurableFeed implements Feed {
         var source = Source.<List<Acknowledgement>>queue(1).preMaterialize(system);
         requests = source.first();
         CompletableFuture<Void> started = new CompletableFuture<>();
-        source.second()
+        left = source.second()
+                .via(leave.<List<Acknowledgement>>flow())
                 .via(declarations
                         .client()
                         .queue(group.name(), List.of(topic.getName()), Optional.of(TopicCalls.LATEST), prefetch))
-                .via(leave.<QueueEvent>flow())
                 .runWith(
                         Sink.foreachAsync(1, event -> completedFuture(event)
                                 .thenComposeAsync(same -> onEvent(event, listener), connection.executor())),
                         system)
-                .whenCompleteAsync(
+                .handleAsync(
                         (done, broken) -> {
                             Throwable reason = broken == null ? unavailable("the node has ended it") : broken;
                             started.completeExceptionally(reason);
                             fail(reason, listener);
+                            return null;
                         },
                         connection.executor());
         group.awaitStartOffsets(topic, started);
@@ -215,6 +219,7 @@ final class DurableFeed implements Feed {
                         + why);
     }
 
+    /** Waits for the member's end, or it could still take the messages that are sent after the receipt, and delay them. */
     @Override
     public CompletionStage<?> close() {
         isClosed = true;
@@ -225,6 +230,6 @@ final class DurableFeed implements Feed {
         hasRoom.complete(null);
         CompletableFuture<Void> settled =
                 !gathered.isEmpty() ? gatheredConfirmed : inFlight != null ? inFlight : completedFuture(null);
-        return settled.whenComplete((confirmed, refused) -> leave.shutdown());
+        return settled.whenComplete((confirmed, refused) -> leave.shutdown()).thenCompose(confirmed -> left);
     }
 }
