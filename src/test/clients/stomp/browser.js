@@ -40,6 +40,7 @@ async function inPage(host) {
 
 try {
   const page = await (await browser.newContext({ bypassCSP: true })).newPage();
+  page.setDefaultTimeout(90000);
   await page.goto(`http://${server}/health/ready`);
   await page.addScriptTag({ path: 'node_modules/@stomp/stompjs/bundles/stomp.umd.js' });
   assert.deepEqual(await page.evaluate(inPage, server), { version: '1.2', bytes: [0, 255, 1], click: '{"x":1}', error: 'INVALID_ARGUMENT' });

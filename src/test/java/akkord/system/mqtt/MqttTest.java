@@ -77,6 +77,8 @@ class MqttTest {
                 "--mqtt-port=" + PORT,
                 "-Dbroker.num.partitions=3",
                 "-Dakkord.mqtt.sweep-interval=200ms",
+                // After this time a returning client would continue from an older checkpoint, and get duplicates.
+                "-Dakkord.mqtt.handover-timeout=90s",
                 "-Dakkord.mqtt.receive-maximum=50",
                 "-Dakkord.mqtt.packet-size-max=6MiB",
                 "-Dakkord.mqtt.retained-size-max=3MiB",

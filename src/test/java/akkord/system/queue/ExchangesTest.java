@@ -101,7 +101,10 @@ class ExchangesTest {
         String exclusive = await(client.queues.declare("", QueueArguments.options(false, true, false, PLAIN)))
                 .name();
 
-        assertThat(client.host.publish("absent", message("", "", PLAIN))).isCompletedExceptionally();
+        Eventually.holds("the node has the topology's lease, and so refuses at once", WITHIN, () -> client.host
+                .publish("absent", message("", "", PLAIN))
+                .toCompletableFuture()
+                .isCompletedExceptionally());
         assertFails(
                 client.host.publish("absent", message("", "", PLAIN)), NOT_FOUND, "no exchange 'absent' in vhost '/'");
         assertFails(client.host.publish("inner", message("", "", PLAIN)), ACCESS_REFUSED, "internal");

@@ -211,9 +211,10 @@ class SecuredMqttTest {
                 KafkaProducer<String, String> producer = new KafkaProducer<>(
                         settings.admin(node.kafkaServer()), new StringSerializer(), new StringSerializer())) {
             owner.publish("jobs/1", "first");
-            assertThat(worker.payloads(1)).containsExactly("first");
+            for (MqttSocket each : List.of(worker, owner))
+                assertThat(each.payloads(1)).containsExactly("first");
             producer.send(new ProducerRecord<>("wages", "jobs/2", "hidden")).get();
-            assertThat(owner.payloads(2)).containsExactly("first", "hidden");
+            assertThat(owner.payloads(1)).containsExactly("hidden");
             producer.send(new ProducerRecord<>("jobs", "jobs/3", "last")).get();
 
             assertThat(worker.payloads(1)).containsExactly("last");

@@ -71,6 +71,8 @@ class StompTest {
                 "--stomp-port=" + PORT,
                 "-Dbroker.num.partitions=3",
                 "-Dbroker.group.share.min.record.lock.duration.ms=1000",
+                // A client that still writes when this time after its ERROR frame is over gets a reset.
+                "-Dakkord.doors.close-timeout=90s",
                 "-Dakkord.stomp.heart-beat-min=200ms");
     }
 
@@ -230,14 +232,14 @@ class StompTest {
     void aDurableSubscriptionHoldsAMessageLongerThanItsGroupsLock() throws Exception {
         try (Admin admin = Admin.create(kafka())) {
             AlterConfigOp lock = new AlterConfigOp(
-                    new ConfigEntry("share.record.lock.duration.ms", "5000"), AlterConfigOp.OpType.SET);
+                    new ConfigEntry("share.record.lock.duration.ms", "9000"), AlterConfigOp.OpType.SET);
             ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "subscription:s:/topic/held");
             admin.incrementalAlterConfigs(Map.of(group, List.of(lock))).all().get();
         }
         StompClient client = connect().subscribe("/topic/held", DURABLE).send("/topic/held", "slow");
         Received held = client.message();
 
-        Pause.of(Duration.ofMillis(5500));
+        Pause.of(Duration.ofMillis(9500));
 
         assertThat(client.ack(held).send("/topic/held", "next").bodies(1)).containsExactly("next");
     }
