@@ -68,7 +68,7 @@ final class QueueLoad implements AutoCloseable {
         }
     }
 
-    /** Call it before the node thaws: its sockets may still have messages from before the freeze, which have gone to others. */
+    /** Call it before the node thaws or stops: its sockets may still have unread messages when these have gone to other consumers. */
     void excuseConnectionsTo(int nodeId) {
         connections.forEach((client, node) -> {
             if (node == nodeId) stale.add(client);

@@ -85,6 +85,7 @@ class StompFailoverTest {
 
             awaitSpare(cluster, 1);
             try (StompClient idle = connect(1)) {
+                load.excuseConnectionsTo(1);
                 cluster.node(1).stop();
                 assertThat(idle.read().body()).contains("the node is stopping");
             }
