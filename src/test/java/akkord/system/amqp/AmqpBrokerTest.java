@@ -99,8 +99,12 @@ class AmqpBrokerTest {
         assertThat(channel.messageCount(name)).isOne();
         channel.basicPublish("", name, null, new byte[BUDGET_BYTES]);
         assertThat(channel.messageCount(name)).isEqualTo(2);
-        // The node reads both messages before it delivers the first, and the prefetch then holds back the large one.
-        channel.basicQos(1, true);
+        // A consumer takes as many messages from its queue as the channel's prefetch, here both.
+        // Another consumer has used one place, so the large one is read and then waits.
+        channel.basicQos(2, true);
+        String occupying = channel.queueDeclare().getQueue();
+        send(channel, "", occupying, "unacknowledged");
+        consume(channel, occupying, false).next();
         Inbox inbox = consume(channel, name, false);
         long small = inbox.next().getEnvelope().getDeliveryTag();
 
