@@ -96,11 +96,17 @@ class AmqpBrokerTest {
         declare(other, true, Map.of());
         declare(name, true, Map.of());
         send(channel, "", name, "small");
-        channel.basicQos(1, true);
+        assertThat(channel.messageCount(name)).isOne();
+        channel.basicPublish("", name, null, new byte[BUDGET_BYTES]);
+        assertThat(channel.messageCount(name)).isEqualTo(2);
+        // A consumer takes as many messages from its queue as the channel's prefetch, here both.
+        // Another consumer has used one place, so the large one is read and then waits.
+        channel.basicQos(2, true);
+        String occupying = channel.queueDeclare().getQueue();
+        send(channel, "", occupying, "unacknowledged");
+        consume(channel, occupying, false).next();
         Inbox inbox = consume(channel, name, false);
         long small = inbox.next().getEnvelope().getDeliveryTag();
-        channel.basicPublish("", name, null, new byte[BUDGET_BYTES]);
-        channel.basicQos(1, true);
 
         AtomicInteger sent = new AtomicInteger();
         Eventually.holds("the publisher is blocked", WITHIN, () -> {
@@ -226,6 +232,7 @@ class AmqpBrokerTest {
                         .out()
                         .lines())
                 .containsExactly("from AMQP", "from the topic");
+        channel.exchangeDelete(name);
     }
 
     /** It is here because the clients of the other tests of AMQP 1.0 could miss so short a timeout. */
