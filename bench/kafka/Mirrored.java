@@ -1,4 +1,3 @@
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -130,8 +132,15 @@ public final class Mirrored {
                 .sum();
     }
 
-    /** One partition is sampled, so that the consumer takes little of the machine. The first third is for warming up. */
+    /**
+     * One partition is sampled, so that the consumer takes little of the machine. The first third is for warming up. The source stamps the
+     * records, so that their wait in the producer's buffer does not count.
+     */
     private static void lag(String source, String target, String topic, double mibPerSecond, int seconds) throws Exception {
+        try (Admin admin = admin(source)) {
+            AlterConfigOp stamp = new AlterConfigOp(new ConfigEntry("message.timestamp.type", "LogAppendTime"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(stamp))).all().get();
+        }
         Map<String, Object> settings = Map.of("bootstrap.servers", target);
         try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(partitions(topic, 1));
@@ -140,13 +149,11 @@ public final class Mirrored {
             CompletableFuture<Long> sent = CompletableFuture.supplyAsync(() -> paced(source, topic, mibPerSecond, seconds));
             List<Long> lags = new ArrayList<>();
             while (!sent.isDone())
-                for (ConsumerRecord<byte[], byte[]> one : consumer.poll(Duration.ofMillis(100))) {
-                    long now = System.nanoTime();
-                    if (now - began > seconds * 1e9 / 3) lags.add(now - ByteBuffer.wrap(one.key()).getLong());
-                }
+                for (ConsumerRecord<byte[], byte[]> one : consumer.poll(Duration.ofMillis(100)))
+                    if (System.nanoTime() - began > seconds * 1e9 / 3) lags.add(System.currentTimeMillis() - one.timestamp());
             Collections.sort(lags);
             System.out.printf(
-                    "%.1f %.1f %d%n", lags.get(lags.size() / 2) / 1e6, lags.get(lags.size() * 99 / 100) / 1e6, sent.get() / RECORDS_PER_MIB / seconds);
+                    "%d %d %d%n", lags.get(lags.size() / 2), lags.get(lags.size() * 99 / 100), sent.get() / RECORDS_PER_MIB / seconds);
         }
     }
 
@@ -157,7 +164,7 @@ public final class Mirrored {
             producer.partitionsFor(topic);
             for (long began = System.nanoTime(), now = began; now - began < seconds * 1e9; now = System.nanoTime()) {
                 if (sent > (now - began) / 1e9 * mibPerSecond * RECORDS_PER_MIB) LockSupport.parkNanos(500_000);
-                else producer.send(new ProducerRecord<>(topic, (int) (sent++ % PARTITIONS), ByteBuffer.allocate(8).putLong(now).array(), value));
+                else producer.send(new ProducerRecord<>(topic, (int) (sent++ % PARTITIONS), null, value));
             }
         }
         return sent;
