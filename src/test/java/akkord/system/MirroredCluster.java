@@ -90,7 +90,8 @@ final class MirroredCluster implements AutoCloseable {
             List<TopicPartition> partitions = new ArrayList<>();
             // The broker that this consumer asks may not know a new topic yet.
             Eventually.holds("topic " + topic + " to be known at " + servers, WITHIN, () -> {
-                consumer.partitionsFor(topic).forEach(one -> partitions.add(new TopicPartition(topic, one.partition())));
+                consumer.partitionsFor(topic)
+                        .forEach(one -> partitions.add(new TopicPartition(topic, one.partition())));
                 return !partitions.isEmpty();
             });
             consumer.assign(partitions);
