@@ -75,8 +75,9 @@
     <spotless.version>2.46.1</spotless.version>
     <palantir.version>2.80.0</palantir.version>
     <test.heap>1g</test.heap>
-    <!-- the optimising compiler would take more of the few cores than it gives back in a minute or two -->
-    <test.jvm.more>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.more>
+    <!-- the optimising compiler would take more of the few cores than it gives back in a minute or two.
+         Without it the code cache defaults to 48 MB, which the nodes inside the tests' JVM fill. -->
+    <test.jvm.more>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.more>
     <!-- tags of JUnit: those that run, or all, but for those left out -->
     <test.tags/>
     <test.tags.out>faults</test.tags.out>
