@@ -39,6 +39,7 @@ class TidyTest {
             Map.entry("Retries.java", "is part of a blocking command"),
             Map.entry("ConsistentCut.java", "is part of a blocking command"),
             Map.entry("MirrorPromoteCommand.java", "is part of a blocking command"),
+            Map.entry("MirrorVerifyCommand.java", "is part of a blocking command"),
             Map.entry("Promotion.java", "polls on a mirror's own thread"),
             Map.entry("TargetCluster.java", "polls on a mirror's own thread"),
             Map.entry("Eventually.java", "polls a test's condition"),
