@@ -148,6 +148,11 @@ final class QueueNode implements Nodes {
         for (Session session : List.copyOf(served.keySet())) close(session, STOPS);
     }
 
+    /** Ends this node's streams to the others, which then requeue the messages that its consumers still hold. */
+    void disconnect() {
+        for (Peer peer : List.copyOf(peers.values())) close(peer, STOPS);
+    }
+
     @Override
     public int self() {
         return self;

@@ -3,6 +3,7 @@ package akkord.protocol.services.queue.temporary;
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.v1.QueueFramesPart;
 import akkord.protocol.memory.NodeMemory;
@@ -38,11 +39,16 @@ public final class TemporaryQueues {
                 TemporarySettings.from(peers.system().settings().config());
         environment = new NodeEnvironment(peers, metadata, Suppliers.memoize(durable::get), exchanges, settings);
         node = new QueueNode(nodeId, environment, settings, NodeMemory.of(peers.system()));
-        CoordinatedShutdown.get(peers.system())
-                .addTask(CoordinatedShutdown.PhaseServiceUnbind(), "temporary queues", () -> {
-                    node.execute(node::stop);
-                    return CompletableFuture.completedFuture(Done.getInstance());
-                });
+        atStop(peers.system(), CoordinatedShutdown.PhaseServiceUnbind(), node::stop);
+        // The doors have settled their clients' messages by then.
+        atStop(peers.system(), CoordinatedShutdown.PhaseServiceStop(), node::disconnect);
+    }
+
+    private void atStop(ActorSystem<?> system, String phase, Runnable task) {
+        CoordinatedShutdown.get(system).addTask(phase, "temporary queues", () -> {
+            node.execute(task);
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
     }
 
     /** One connection's access to the queues of all kinds, without any check of rights. */

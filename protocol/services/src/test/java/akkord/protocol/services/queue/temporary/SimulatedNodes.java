@@ -86,6 +86,12 @@ final class SimulatedNodes {
         settle();
     }
 
+    void endStop(int id) {
+        QueueNode node = nodes.get(id);
+        node.execute(node::disconnect);
+        settle();
+    }
+
     void freeze(int id) {
         frozen.add(id);
     }

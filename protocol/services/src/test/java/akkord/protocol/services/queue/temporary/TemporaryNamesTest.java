@@ -181,6 +181,17 @@ class TemporaryNamesTest extends QueueCalls {
     }
 
     @Test
+    void theMessagesThatAStoppingNodesConsumersHoldAreRequeued() {
+        Queues client = declared(temporary());
+        consume(client, 1);
+        publish(client, "a");
+        nodes.beginStop(2);
+        nodes.endStop(2);
+
+        assertThat(consume(nodes.connect(3), 1).bodies()).containsExactly("a");
+    }
+
+    @Test
     void requestsForAFrozenNodeTimeOut() {
         Queues client = declared(temporary());
         publish(client, "a");
