@@ -2,6 +2,7 @@ package akkord.sharding.membership;
 
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -301,6 +302,8 @@ public final class ClusterJoin {
      * off.
      */
     private Behavior<Command> onLeaderCheck() {
+        // A stopping node closes its journal and leaves, and would then take its own cluster for another one.
+        if (CoordinatedShutdown.get(context.getSystem()).getShutdownReason().isPresent()) return Behaviors.stopped();
         timers.startSingleTimer(Tick.ASK, LEADER_CHECK_INTERVAL);
         if (local.journalIsLed().getAsBoolean()) {
             joined = new JoinedCluster(patience, nowMillis());
