@@ -44,6 +44,7 @@ import akkord.sharding.data.RememberedNodes;
 import akkord.sharding.event.ClusterLog;
 import akkord.sharding.exchange.TopologyLink;
 import akkord.sharding.live.LiveQuerySharding;
+import akkord.sharding.membership.AkkaConnections;
 import akkord.sharding.membership.ClusterLostException;
 import akkord.sharding.metadata.ImageCache;
 import akkord.sharding.metadata.ServingCheck;
@@ -242,6 +243,7 @@ final class NodeStart {
     private ActorSystem<?> startActorSystem(Checked checked) {
         ActorSystem<?> actors = actorSystem(checked.addresses(), checked.security());
         system = actors;
+        AkkaConnections.abortAtTermination(actors);
         PortSecurity.renewCertificates(actors, checked.security(), effective);
         NodeStop.at(actors, Step.HAND_OVER, "start", () -> {
             steps.stop(new ClusterLostException("the cluster has removed this node while it started"));
