@@ -57,23 +57,19 @@ public enum BatchCompression {
      * @throws DamagedBatchException the data is not valid for this codec
      */
     byte[] decompress(ByteBuffer compressed, int bytesMax, DecodingPermit permit) throws IOException {
-        try {
-            ByteArrayOutputStream small = new ByteArrayOutputStream(
-                    (int) Math.max(CHUNK_BYTES, Math.min(3L * compressed.remaining(), DecodingPermit.SMALL_BYTES_MAX)));
-            int size = measure(compressed.duplicate(), permit.batchBytesMax(bytesMax), small);
-            if (size == small.size()) return small.toByteArray();
-            // A second pass, because a growing buffer would take three times the batch's size.
-            permit.acquire(size);
-            byte[] plain = new byte[size];
-            try (InputStream codec = unpack(compressed)) {
-                codec.readNBytes(plain, 0, size);
-            }
-            return plain;
-        } catch (BatchTooLargeException tooLarge) {
-            throw tooLarge;
+        ByteArrayOutputStream small = new ByteArrayOutputStream(
+                (int) Math.max(CHUNK_BYTES, Math.min(3L * compressed.remaining(), DecodingPermit.SMALL_BYTES_MAX)));
+        int size = measure(compressed.duplicate(), permit.batchBytesMax(bytesMax), small);
+        if (size == small.size()) return small.toByteArray();
+        // A second pass, because a growing buffer would take three times the batch's size.
+        permit.acquire(size);
+        byte[] plain = new byte[size];
+        try (InputStream codec = unpack(compressed)) {
+            codec.readNBytes(plain, 0, size);
         } catch (IOException | RuntimeException unreadable) {
-            throw new DamagedBatchException("a batch cannot be decompressed as " + name(), unreadable);
+            throw damaged(unreadable);
         }
+        return plain;
     }
 
     /** Returns the decompressed size. {@code small} gets all the bytes only if the batch needs no permit. */
@@ -86,8 +82,16 @@ public enum BatchCompression {
                 size += read;
                 if (size <= DecodingPermit.SMALL_BYTES_MAX) small.write(chunk, 0, read);
             }
+        } catch (BatchTooLargeException tooLarge) {
+            throw tooLarge;
+        } catch (IOException | RuntimeException unreadable) {
+            throw damaged(unreadable);
         }
         return size;
+    }
+
+    private DamagedBatchException damaged(Exception cause) {
+        return new DamagedBatchException("a batch cannot be decompressed as " + name(), cause);
     }
 
     /** Decompresses as a stream. On invalid input, the exception depends on the codec. */

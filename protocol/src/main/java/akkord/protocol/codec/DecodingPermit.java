@@ -1,6 +1,7 @@
 package akkord.protocol.codec;
 
 import java.util.concurrent.Semaphore;
+import java.util.function.IntConsumer;
 
 /**
  * Bounds the heap that all threads of the process use for large decompressed batches: an eighth of it, or one larger batch alone.
@@ -16,17 +17,28 @@ public final class DecodingPermit implements AutoCloseable {
     private static final Semaphore SHARED = new Semaphore(SHARED_BYTES, true);
 
     /** For tools, and for callers that have a bound of their own. Needs no {@link #close}. */
-    public static final DecodingPermit UNLIMITED = new DecodingPermit(false);
+    public static final DecodingPermit UNLIMITED = new DecodingPermit(false, bytes -> {});
 
     private final boolean isLimited;
+    private final IntConsumer beforeLargeBatch;
     private int heldBytes;
 
-    private DecodingPermit(boolean isLimited) {
+    private DecodingPermit(boolean isLimited, IntConsumer beforeLargeBatch) {
         this.isLimited = isLimited;
+        this.beforeLargeBatch = beforeLargeBatch;
     }
 
     public static DecodingPermit open() {
-        return new DecodingPermit(true);
+        return open(bytes -> {});
+    }
+
+    /**
+     * For a caller that keeps a batch after it has closed the permit, and must therefore count the batch itself.
+     *
+     * @param beforeLargeBatch gets the size of a large batch before it is allocated; an exception reaches the reader's caller
+     */
+    public static DecodingPermit open(IntConsumer beforeLargeBatch) {
+        return new DecodingPermit(true, beforeLargeBatch);
     }
 
     /** The largest batch that this heap can hold beside the memory budget. */
@@ -43,6 +55,7 @@ public final class DecodingPermit implements AutoCloseable {
     void acquire(int bytes) {
         if (!isLimited) return;
         close();
+        beforeLargeBatch.accept(bytes);
         int clamped = Math.min(bytes, SHARED_BYTES);
         SHARED.acquireUninterruptibly(clamped);
         heldBytes = clamped;

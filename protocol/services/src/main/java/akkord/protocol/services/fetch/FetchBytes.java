@@ -83,6 +83,18 @@ public final class FetchBytes {
         held += bytes;
     }
 
+    /** Abandons a read, which is repeated when the budget has the memory that it needs. */
+    static final class NoRoomException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final long neededBytes;
+
+        NoRoomException(long neededBytes) {
+            super(null, null, false, false);
+            this.neededBytes = neededBytes;
+        }
+    }
+
     /** One call's share, released when the call ends. */
     final class Share {
 
@@ -102,9 +114,16 @@ public final class FetchBytes {
             return account.reserve(reservedBytes).thenApply(reserved -> granted);
         }
 
-        /** Extends the reservation to so many bytes. False if the budget has no room for that now. */
-        boolean tryExtend(long bytes) {
-            return bytes <= reservedBytes || account.tryReserve(bytes - reservedBytes);
+        /**
+         * Extends the reservation to so many bytes. Called by the one thread that reads.
+         *
+         * @throws NoRoomException if the budget has no room for that now
+         */
+        void extend(long bytes) {
+            long reserved = reservedBytes;
+            if (bytes <= reserved) return;
+            if (!account.tryReserve(bytes - reserved)) throw new NoRoomException(bytes);
+            reservedBytes = bytes;
         }
 
         void keep(FetchResponse response) {

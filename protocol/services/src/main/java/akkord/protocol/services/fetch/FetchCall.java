@@ -27,9 +27,18 @@ final class FetchCall {
         long waitMillis = Math.min(Integer.toUnsignedLong(request.getMaxWaitMs()), waitMax.toMillis());
         FetchWait wait = reads.newWait(TimeUnit.MILLISECONDS.toNanos(waitMillis));
         FetchBytes.Share share = reads.share();
-        return reads.start(request)
+        CompletableFuture<FetchResponse> result = new CompletableFuture<>();
+        reads.start(request)
                 .thenCompose(started -> look(request, started, started.positions(), share, wait))
-                .whenComplete((answer, failure) -> share.end());
+                .whenComplete((response, failure) -> {
+                    // The caller serializes and counts the response within complete(). Until then it counts here.
+                    if (failure == null) {
+                        share.keep(response);
+                        result.complete(response);
+                    } else result.completeExceptionally(failure);
+                    share.end();
+                });
+        return result;
     }
 
     private CompletionStage<FetchResponse> look(

@@ -133,33 +133,41 @@ final class FetchReads {
         return read(positions, share, bytesMax, 0);
     }
 
-    /** A large or compressed batch can exceed the reservation. Without room for it, it is dropped and read again when there is. */
+    /** A large or compressed batch can exceed the reservation. Without room for it, the read waits and begins again. */
     private CompletionStage<FetchRound> read(
             List<FetchPosition> positions, FetchBytes.Share share, int bytesMax, long knownBytes) {
         return share.reserve(bytesMax, knownBytes)
                 .thenComposeAsync(
                         granted -> {
-                            FetchRound round = round(positions, granted);
-                            FetchResponse response = round.response();
-                            long needed = FetchBytes.weight(response) + response.getSerializedSize();
-                            return share.tryExtend(needed)
-                                    ? CompletableFuture.completedFuture(round)
-                                    : read(positions, share, bytesMax, needed);
+                            try {
+                                return CompletableFuture.completedFuture(round(positions, share, granted));
+                            } catch (FetchBytes.NoRoomException noRoom) {
+                                return read(positions, share, bytesMax, noRoom.neededBytes);
+                            }
                         },
                         files);
     }
 
-    private FetchRound round(List<FetchPosition> positions, int bytesMax) {
+    /** Reserves each batch before it is allocated, and at the end the response with its serialized form. */
+    private FetchRound round(List<FetchPosition> positions, FetchBytes.Share share, int bytesMax) {
         List<PartitionRead> reads = new ArrayList<>(positions.size());
         int left = bytesMax;
         int recordsLeft = FetchBytes.recordsMax(bytesMax);
         for (FetchPosition position : positions) {
-            PartitionRead read = reader.read(position, recordsLeft > 0 ? Math.max(0, left) : 0, left == bytesMax);
+            long readBytes = (long) bytesMax - left;
+            PartitionRead read = reader.read(
+                    position,
+                    recordsLeft > 0 ? Math.max(0, left) : 0,
+                    left == bytesMax,
+                    batchBytes -> share.extend(readBytes + batchBytes));
             if (read.records() != null) recordsLeft -= FetchBytes.recordsAndHeaders(read.records());
             left -= read.bytes();
             reads.add(read);
         }
-        return new FetchRound(reads);
+        FetchRound round = new FetchRound(reads);
+        FetchResponse response = round.response();
+        share.extend(FetchBytes.weight(response) + response.getSerializedSize());
+        return round;
     }
 
     /**

@@ -32,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
 
 /** Reads records of one partition out of its log, in the caller's thread: call it where blocking is allowed. */
 final class PartitionReader {
@@ -91,12 +92,17 @@ final class PartitionReader {
                 });
     }
 
-    /** Reads at most {@code bytesMax} of log, but one batch at least if {@code atLeastOneBatch}. Never throws refusals. */
-    PartitionRead read(FetchPosition from, int bytesMax, boolean atLeastOneBatch) {
+    /**
+     * Reads at most {@code bytesMax} of log, but one batch at least if {@code atLeastOneBatch}. Never throws refusals.
+     *
+     * @param reserve gets the size of the batches' buffers before they are allocated, and may throw to abandon the read
+     */
+    PartitionRead read(FetchPosition from, int bytesMax, boolean atLeastOneBatch, IntConsumer reserve) {
         try {
             LocalPartition local = led.partition(from.partition(), from.topicId());
             PartitionView seen = local.view();
-            LogAnswer<PartitionRead> answer = LogAnswer.of(local, () -> read(from, local, bytesMax, atLeastOneBatch));
+            LogAnswer<PartitionRead> answer =
+                    LogAnswer.of(local, () -> read(from, local, bytesMax, atLeastOneBatch, reserve));
             return answer instanceof LogAnswer.Pending<PartitionRead> pending
                     ? new PartitionRead(
                             from, from, null, 0, false, new PartitionRead.WaitOn(local, seen, pending.ready()), null)
@@ -116,7 +122,8 @@ final class PartitionReader {
         return new PartitionRead(at, at, records, 0, false, null, refusal);
     }
 
-    private PartitionRead read(FetchPosition from, LocalPartition local, int bytesMax, boolean atLeastOneBatch)
+    private PartitionRead read(
+            FetchPosition from, LocalPartition local, int bytesMax, boolean atLeastOneBatch, IntConsumer reserve)
             throws IOException {
         PartitionView view = local.view();
         checkRange(local, from.offset(), view);
@@ -131,7 +138,7 @@ final class PartitionReader {
         LogReader log = view.log();
         DecodedRecords found = log == null || (bytesMax <= 0 && !atLeastOneBatch)
                 ? new DecodedRecords(0, from.offset())
-                : find(log, from, below, records, bytesMax, atLeastOneBatch);
+                : find(log, from, below, records, bytesMax, atLeastOneBatch, reserve);
         long next = found.nextOffset;
         FetchPosition reached = from.at(next);
         FetchPosition again = records.getRecordsCount() > 0 ? from : reached;
@@ -154,7 +161,8 @@ final class PartitionReader {
             long below,
             PartitionRecords.Builder records,
             int bytesMax,
-            boolean atLeastOneBatch)
+            boolean atLeastOneBatch,
+            IntConsumer reserve)
             throws IOException {
         long next = from.offset();
         int passed = 0;
@@ -163,8 +171,8 @@ final class PartitionReader {
             try (LogSlice slice = log.read(next, below, most, atLeastOneBatch)) {
                 // Compaction may leave nothing up to the end.
                 if (slice.length() == 0) return new DecodedRecords(0, atLeastOneBatch ? below : next);
-                DecodedRecords decoded = decode(
-                        slice, next, below, records, bytesMax, filter(log, from, Math.min(below, slice.endOffset())));
+                BatchReader.Filter filter = filter(log, from, Math.min(below, slice.endOffset()));
+                DecodedRecords decoded = decode(slice, next, below, records, bytesMax, filter, reserve);
                 if (records.getRecordsCount() > 0)
                     return new DecodedRecords(Math.max(slice.length(), decoded.bytes), decoded.nextOffset);
                 next = decoded.nextOffset;
@@ -196,11 +204,13 @@ final class PartitionReader {
             long below,
             PartitionRecords.Builder records,
             int bytesMax,
-            BatchReader.Filter filter)
+            BatchReader.Filter filter,
+            IntConsumer reserve)
             throws IOException {
+        reserve.accept(slice.length());
         ByteBuffer batches = ByteBuffer.allocate(slice.length());
         slice.copyTo(batches);
-        DecodingPermit permit = DecodingPermit.open();
+        DecodingPermit permit = DecodingPermit.open(decompressed -> reserve.accept(slice.length() + decompressed));
         BatchReader reader = new BatchReader(batches.flip(), decompressedBytesMax, filter, permit);
         long answerMax = 2L * Math.max(1, bytesMax);
         int recordsLeft = FetchBytes.recordsMax(bytesMax);

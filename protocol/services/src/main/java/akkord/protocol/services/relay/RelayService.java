@@ -8,12 +8,17 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.Fetch;
+import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.grpc.v1.RelayRequest;
 import akkord.protocol.grpc.v1.RelayResponse;
+import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
+import akkord.protocol.services.fetch.FetchBytes;
+import java.util.concurrent.CompletionStage;
 
 /** The leader's side: runs another node's fetch or query. */
 public final class RelayService implements Relay {
@@ -38,8 +43,7 @@ public final class RelayService implements Relay {
 
     private Source<RelayResponse, NotUsed> responses(RelayRequest request) {
         return switch (request.getStepCase()) {
-            case FETCH ->
-                Source.completionStage(fetch.fetch(request.getFetch())).map(RelayService::fetched);
+            case FETCH -> once(request.getFetch()).map(RelayService::fetched);
             case FETCH_STREAM -> fetch.fetchStream(request.getFetchStream()).map(RelayService::fetched);
             case QUERY ->
                 query.query(request.getQuery())
@@ -47,6 +51,19 @@ public final class RelayService implements Relay {
             case RESERVED, STEP_NOT_SET ->
                 throw new RefusedException(ErrorCode.INVALID_REQUEST, "the first request must be a fetch or a query");
         };
+    }
+
+    /** Counts the response until it has reached the stream, whose actor may have many others in its mailbox. */
+    private Source<FetchResponse, NotUsed> once(FetchRequest request) {
+        MemoryAccount account = memory.open(Pool.IN_FLIGHT);
+        CompletionStage<FetchResponse> counted = fetch.fetch(request).thenApply(response -> {
+            account.set(FetchBytes.weight(response));
+            return response;
+        });
+        return Source.completionStage(counted).watchTermination((ignored, ended) -> {
+            ended.whenComplete((done, failure) -> account.close());
+            return ignored;
+        });
     }
 
     private static RelayResponse fetched(FetchResponse response) {

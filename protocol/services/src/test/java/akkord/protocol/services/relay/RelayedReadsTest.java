@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,24 @@ class RelayedReadsTest {
 
         eventually(() -> assertThat(forwarder.usage()).anyMatch(pool -> pool.waiting() == 1));
         assertThat(sent).singleElement().matches(only -> only.getAnnouncedBytes() > 2L * LARGE_BYTES);
+        assertThat(leader.held(Pool.IN_FLIGHT)).isGreaterThan(LARGE_BYTES);
+        others.close();
+        assertThat(await(response)).isEqualTo(fetched(LARGE_BYTES));
+        assertNothingIsHeld();
+    }
+
+    @Test
+    void aResponseCountsAtTheLeaderBeforeItsStreamHasTakenIt() throws Exception {
+        CompletableFuture<FetchResponse> read = new CompletableFuture<>();
+        MemoryAccount others = forwarder.open(Pool.RELAYED);
+        others.set(forwarder.limits().max(Pool.RELAYED));
+        CompletionStage<FetchResponse> response = over(new RelayService(
+                        serving(() -> read, List.of()), request -> Source.empty(), leader))
+                .fetch(REQUEST);
+        eventually(() -> assertThat(read.getNumberOfDependents()).isPositive());
+
+        read.complete(fetched(LARGE_BYTES));
+
         assertThat(leader.held(Pool.IN_FLIGHT)).isGreaterThan(LARGE_BYTES);
         others.close();
         assertThat(await(response)).isEqualTo(fetched(LARGE_BYTES));
@@ -105,10 +124,14 @@ class RelayedReadsTest {
     }
 
     private static Fetch serving(List<FetchResponse> responses) {
+        return serving(() -> CompletableFuture.completedFuture(responses.get(0)), responses);
+    }
+
+    private static Fetch serving(Supplier<CompletionStage<FetchResponse>> once, List<FetchResponse> responses) {
         return new Fetch() {
             @Override
             public CompletionStage<FetchResponse> fetch(FetchRequest request) {
-                return CompletableFuture.completedFuture(responses.get(0));
+                return once.get();
             }
 
             @Override

@@ -3,6 +3,9 @@ package akkord.protocol.door.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.door.grpc.RunningDoor.Stream;
+import akkord.protocol.grpc.v1.Compression;
+import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.CreateTopicResponse;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.NewRecord;
@@ -121,6 +124,39 @@ class MemoryBudgetCallsTest {
             for (int i = 0; i < 100; i++)
                 assertThat(stream.next().getPositionsCount()).isEqualTo(2000);
         }
+    }
+
+    @Test
+    void aLargeBatchIsNotDecompressedBeforeTheBudgetHasRoomForIt() throws Exception {
+        door.call(
+                "akkord.v1.Topics/Create",
+                CreateTopicRequest.newBuilder()
+                        .setName("inflated")
+                        .setPartitions(1)
+                        .putConfig("max.message.bytes", "8000000")
+                        .build(),
+                CreateTopicResponse.getDefaultInstance());
+        // The record that is read is small, so only the batch can exceed the room that is left.
+        door.call(
+                PRODUCE,
+                DoorCalls.one("inflated", "0".repeat(5 << 20)).toBuilder()
+                        .addRecords(DoorCalls.value("small"))
+                        .setPartition(0)
+                        .setCompression(Compression.COMPRESSION_ZSTD)
+                        .build(),
+                PRODUCED);
+        Stream<FetchRequest, FetchResponse> call;
+        try (MemoryAccount others = budget.open(Pool.IN_FLIGHT)) {
+            others.add(BUDGET_BYTES / 8 * 5);
+            FetchRequest request = DoorCalls.from("inflated", 0, DoorCalls.offset(1));
+            call = start(channel(1 << 20), FETCH, request, FETCHED, CallOptions.DEFAULT)
+                    .halfClose();
+
+            DoorCalls.await(() -> budget.usage().stream().anyMatch(use -> use.waiting() > 0));
+        }
+
+        assertThat(call.next().getPartitions(0).getRecords(0).getValue().toStringUtf8())
+                .isEqualTo("small");
     }
 
     @Test
