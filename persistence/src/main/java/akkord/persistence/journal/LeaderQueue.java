@@ -55,7 +55,7 @@ final class LeaderQueue {
     /** @param gathered runs a task after the delay {@code gather-max} */
     LeaderQueue(Log log, JournalSettings.Tuning tuning, Executor gathered) {
         this.tuning = tuning;
-        this.queue = new EntryQueue<>(new ToLog(log), tuning, gathered);
+        this.queue = new EntryQueue<>(new ToLog(log), () -> 1, tuning, gathered);
     }
 
     /** Completes once the entry is committed and applied here, with the bytes of {@link AppendedEntry}. */

@@ -42,7 +42,7 @@ record OpenJournal(
         RaftNode raft = RaftNode.open(settings, machine, peers);
         LeaderQueue shared = new LeaderQueue(raft::append, settings.tuning(), gathered);
         LeaderCalls leader = new LeaderCalls(raft, shared, peers, state, settings.tuning());
-        WriteQueue queue = new WriteQueue(leader::append, settings.tuning(), gathered);
+        WriteQueue queue = new WriteQueue(leader::append, raft::leadsAlone, settings.tuning(), gathered);
         ReadBarrier barrier = new ReadBarrier(raft, leader, applied, settings.tuning());
         peers.serve(CallKind.READ, id -> barrier.pass()
                 .thenApply(nothing -> state.encoded(new String(id, StandardCharsets.UTF_8))));

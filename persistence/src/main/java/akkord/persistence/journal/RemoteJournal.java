@@ -44,7 +44,7 @@ final class RemoteJournal implements JournalAccess {
         this.peers = peers;
         this.others = List.copyOf(others);
         this.tuning = tuning;
-        this.queue = new WriteQueue(this::append, tuning, gathered);
+        this.queue = new WriteQueue(this::append, () -> false, tuning, gathered);
     }
 
     @Override

@@ -6,9 +6,13 @@ import akkord.persistence.journal.state.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Batches the operations of this node's persistence ids into entries for the leader. */
+/**
+ * Sends the operations of this node's persistence ids to the leader. A few go at once, since the leader batches them
+ * anyway, and waiting here too would add Raft rounds to their latency. Many are batched, which saves messages.
+ */
 final class WriteQueue {
 
     private final JournalSettings.Tuning tuning;
@@ -16,7 +20,12 @@ final class WriteQueue {
     private volatile @Nullable String closed;
 
     private record Waiting(Operation operation, int sizeBytes, long deadlineNanos, CompletableFuture<Outcome> done)
-            implements EntryQueue.Part {}
+            implements EntryQueue.Part {
+        @Override
+        public String persistenceId() {
+            return operation.persistenceId();
+        }
+    }
 
     /** Appends an entry to the Raft log; see {@link LeaderCalls#append}. */
     @FunctionalInterface
@@ -43,10 +52,18 @@ final class WriteQueue {
         }
     }
 
-    /** @param gathered runs a task after the delay {@code gather-max} */
-    WriteQueue(Leader leader, JournalSettings.Tuning tuning, Executor gathered) {
+    /**
+     * @param leadsAlone whether this node is the only voter. The leader's queue then has no other entries to wait for,
+     *     and one entry at a time makes the best batches
+     * @param gathered runs a task after the delay {@code gather-max}
+     */
+    WriteQueue(Leader leader, BooleanSupplier leadsAlone, JournalSettings.Tuning tuning, Executor gathered) {
         this.tuning = tuning;
-        this.queue = new EntryQueue<>(new ToLeader(leader), tuning, gathered);
+        this.queue = new EntryQueue<>(
+                new ToLeader(leader),
+                () -> leadsAlone.getAsBoolean() ? 1 : tuning.writesInFlightMax(),
+                tuning,
+                gathered);
     }
 
     CompletableFuture<Outcome> submit(Operation operation) {

@@ -25,8 +25,10 @@ final class WriteQueueTest {
     private final List<List<Operation>> entries = new ArrayList<>();
     private final Queue<CompletableFuture<AppendedEntry>> unanswered = new ArrayDeque<>();
     private final Queue<Runnable> gathering = new ArrayDeque<>();
+    private boolean isOnlyVoter = true;
     private final WriteQueue queue = new WriteQueue(
             this::append,
+            () -> isOnlyVoter,
             JournalSettings.of(Path.of("none"), 1, Set.of(1), ConfigFactory.load())
                     .tuning(),
             gathering::add);
@@ -49,7 +51,7 @@ final class WriteQueueTest {
     }
 
     private void answer() {
-        int size = entries.get(entries.size() - 1).size();
+        int size = entries.get(entries.size() - unanswered.size()).size();
         unanswered.remove().complete(new AppendedEntry(1, Collections.nCopies(size, new Outcome(true, 1))));
     }
 
@@ -67,6 +69,31 @@ final class WriteQueueTest {
         assertThat(later).noneMatch(CompletableFuture::isDone);
         answer();
         assertThat(later).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void withOtherVotersAFewWritesDoNotWaitForEachOther() {
+        writeOnceAmongVoters();
+        write(7);
+        assertThat(sizes()).containsExactly(1, 1, 1, 1, 1);
+        for (int i = 0; i < 4; i++) answer();
+        assertThat(sizes()).containsExactly(1, 1, 1, 1, 1, 3);
+    }
+
+    @Test
+    void aWriteWaitsForTheOneInFlightWithItsPersistenceId() {
+        writeOnceAmongVoters();
+        write(1);
+        write(1);
+        assertThat(sizes()).containsExactly(1, 1);
+        answer();
+        assertThat(sizes()).containsExactly(1, 1, 1);
+    }
+
+    private void writeOnceAmongVoters() {
+        isOnlyVoter = false;
+        write(1);
+        answer();
     }
 
     @Test

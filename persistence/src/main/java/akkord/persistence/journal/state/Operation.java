@@ -12,6 +12,8 @@ public sealed interface Operation {
     /** The kind byte of {@link Forget}, which older voters do not know. */
     byte FORGET = 5;
 
+    String persistenceId();
+
     /** The approximate encoded size, used to limit the size of entries. */
     int sizeBytes();
 
