@@ -146,6 +146,9 @@ public final class FaultyNode {
         private final TopicPartition name;
         public final TestInbox<PartitionCommand> inbox = TestInbox.create();
         public PartitionView.Role role = PartitionView.Role.LEADER;
+        int leader = SELF;
+        int leaderEpoch = EPOCH;
+        int lastLedEpoch = -1;
         long epochStartOffset;
         public long highWatermark;
 
@@ -188,9 +191,9 @@ public final class FaultyNode {
                     name,
                     ID,
                     role,
-                    SELF,
-                    EPOCH,
-                    -1,
+                    leader,
+                    leaderEpoch,
+                    lastLedEpoch,
                     epochStartOffset,
                     (Refusal) null,
                     0,

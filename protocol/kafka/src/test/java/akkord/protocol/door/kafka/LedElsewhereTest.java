@@ -48,7 +48,7 @@ class LedElsewhereTest {
 
     @BeforeEach
     void anotherLeadsBothPartitions() {
-        node.image = ledByAnother();
+        node.image = ledBy(LEADER, LEADER_EPOCH);
         node.partitions.forEach(replica -> replica.role = Role.OFFLINE);
         client = new EmbeddedConnection(node.table());
     }
@@ -58,10 +58,10 @@ class LedElsewhereTest {
         client.close();
     }
 
-    private static MetadataImage ledByAnother() {
+    private static MetadataImage ledBy(int leaderId, int leaderEpoch) {
         NodeImage leader = new NodeImage(LEADER, "second", HOST, PORT, 8080, 25520, RACK, "test", NodeStatus.UP);
         List<Integer> replicas = List.of(FaultyNode.SELF, LEADER);
-        PartitionImage led = new PartitionImage(LEADER, LEADER_EPOCH, 1, replicas, replicas);
+        PartitionImage led = new PartitionImage(leaderId, leaderEpoch, 1, replicas, replicas);
         TopicImage topic = new TopicImage(FaultyNode.TOPIC, FaultyNode.ID, false, Map.of(), List.of(led, led));
         return MetadataImage.of(
                 1, "cluster", LEADER, Map.of(LEADER, leader), Map.of(FaultyNode.TOPIC, topic), Map.of());
@@ -80,6 +80,22 @@ class LedElsewhereTest {
             assertThat(address.port()).isEqualTo(PORT);
             assertThat(address.rack()).isEqualTo(RACK);
         });
+    }
+
+    @Test
+    void aFormerLeaderNamesItsSuccessorBeforeItsMetadataDo() {
+        client.close();
+        node.image = ledBy(FaultyNode.SELF, FaultyNode.EPOCH);
+        for (FaultyNode.FaultyPartition replica : node.partitions) {
+            replica.role = Role.FOLLOWER;
+            replica.leader = LEADER;
+            replica.leaderEpoch = LEADER_EPOCH;
+            replica.lastLedEpoch = FaultyNode.EPOCH;
+        }
+        client = new EmbeddedConnection(node.table());
+
+        aProducerIsToldTheLeaderAndItsAddress(13);
+        aConsumerIsToldTheLeaderAndItsAddress(18, FaultyNode.EPOCH, Errors.FENCED_LEADER_EPOCH);
     }
 
     private static void assertNamesTheLeader(PartitionProduceResponse slot) {

@@ -2,15 +2,19 @@ package akkord.protocol.door.kafka.handler;
 
 import akkord.protocol.domain.ListenerAddress;
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.PartitionView;
 import java.util.Optional;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.jspecify.annotations.Nullable;
 
 /** Tells a client that came to the wrong node where the leader is (KIP-951). */
 public final class CurrentLeaders {
@@ -67,12 +71,24 @@ public final class CurrentLeaders {
         Optional<TopicImage> topic = name.isEmpty() ? image.topic(id) : image.topic(name);
         return topic.filter(found ->
                         partition >= 0 && partition < found.partitions().size())
-                .map(found -> found.partitions().get(partition))
-                .flatMap(found -> leader(image, found, listener));
+                .flatMap(found -> leader(image, found, partition, listener));
     }
 
-    private static Optional<CurrentLeader> leader(MetadataImage image, PartitionImage partition, String listener) {
-        return Optional.ofNullable(image.nodes().get(partition.leader())).flatMap(node -> node.listener(listener)
-                .map(at -> new CurrentLeader(node, at, partition.leaderEpoch())));
+    /**
+     * A leader that completes a move learns of its successor from the controller's response, before the image has it.
+     * The image's epoch would then be no news to the client, which retries at once only for a newer one.
+     */
+    private Optional<CurrentLeader> leader(MetadataImage image, TopicImage topic, int partition, String listener) {
+        PartitionImage decided = topic.partitions().get(partition);
+        LocalPartition local = context.partitions().find(new TopicPartition(topic.name(), partition));
+        PartitionView view = local == null ? null : local.view();
+        return view != null && view.topicId().equals(topic.id()) && view.leaderEpoch() > decided.leaderEpoch()
+                ? at(image.nodes().get(view.leader()), view.leaderEpoch(), listener)
+                : at(image.nodes().get(decided.leader()), decided.leaderEpoch(), listener);
+    }
+
+    private static Optional<CurrentLeader> at(@Nullable NodeImage node, int epoch, String listener) {
+        if (node == null) return Optional.empty();
+        return node.listener(listener).map(address -> new CurrentLeader(node, address, epoch));
     }
 }

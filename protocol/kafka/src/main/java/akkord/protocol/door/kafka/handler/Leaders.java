@@ -132,7 +132,7 @@ public final class Leaders {
 
     /**
      * The leader to announce to clients, or {@link PartitionImage#NO_LEADER} while it does not serve yet: a
-     * leader of this node is announced when its replica says that it leads in that epoch.
+     * leader of this node is announced when its replica says that it leads in that epoch or a later one.
      */
     public int announced(MetadataImage image, TopicImage topic, int partition) {
         PartitionImage decided = topic.partitions().get(partition);
@@ -142,7 +142,7 @@ public final class Leaders {
         if (local == null) return PartitionImage.NO_LEADER;
         PartitionView view = local.view();
         boolean serves = view.role() == PartitionView.Role.LEADER
-                && view.leaderEpoch() == decided.leaderEpoch()
+                && view.leaderEpoch() >= decided.leaderEpoch()
                 && view.topicId().equals(topic.id());
         return serves ? decided.leader() : PartitionImage.NO_LEADER;
     }

@@ -53,6 +53,7 @@ final class LeadersTest {
     @Test
     void aLeaderIsAnnouncedOnceItsReplicaLeadsThatTopicInThatEpoch() {
         assertThat(announced(PartitionView.Role.LEADER, FORMER, 3)).isEqualTo(SELF);
+        assertThat(announced(PartitionView.Role.LEADER, FORMER, 2)).isEqualTo(SELF);
         assertThat(announced(PartitionView.Role.LEADER, FORMER, 4)).isEqualTo(PartitionImage.NO_LEADER);
         assertThat(announced(PartitionView.Role.LEADER, NEW, 3)).isEqualTo(PartitionImage.NO_LEADER);
         assertThat(announced(PartitionView.Role.FOLLOWER, FORMER, 3)).isEqualTo(PartitionImage.NO_LEADER);
