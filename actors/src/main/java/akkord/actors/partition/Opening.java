@@ -5,7 +5,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.protocol.config.BrokerSettings;
-import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.PartitionCommand.Assign;
@@ -30,7 +29,7 @@ final class Opening extends Phase {
         Replica replica = lifecycle.replica;
         replica.assignment.take(assign);
         BrokerSettings defaults = replica.context.brokerSettings().now();
-        TopicSettings settings = TopicConfigSchema.resolve(assign.config(), defaults);
+        TopicSettings settings = replica.context.brokerSettings().ofTopic(assign.config());
         try {
             ReplicaLog log = replica.context.logs().open(replica.partition, assign.topicId(), settings);
             replica.core().flushAtLeast(settings.flushMessages(), settings.flushMillis());

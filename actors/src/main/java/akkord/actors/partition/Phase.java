@@ -1,9 +1,11 @@
 package akkord.actors.partition;
 
 import akka.actor.typed.Behavior;
+import akka.actor.typed.ExtensibleBehavior;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.javadsl.AbstractBehavior;
-import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.Signal;
+import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.append.PendingAppend;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.storage.LogTurn;
@@ -35,66 +37,86 @@ import akkord.protocol.partition.PartitionCommand.ReportDamage;
 import akkord.protocol.partition.PartitionCommand.StopWithShard;
 import akkord.protocol.partition.PartitionCommand.TransactionEnded;
 import akkord.protocol.partition.PartitionMessage;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 
 /**
  * The message handlers of all phases of a replica. The defaults are those of a replica that is not serving: they refuse
  * with {@link #refusal()}, complete a fetch, or ignore the message. Every request is answered in every phase.
  */
-abstract class Phase extends AbstractBehavior<PartitionMessage> {
+abstract class Phase extends ExtensibleBehavior<PartitionMessage> {
+
+    /** Static, because Akka's builder would take 2 KiB in each of a node's many replicas. */
+    private static final Map<Class<?>, BiFunction<Phase, PartitionMessage, Behavior<PartitionMessage>>> ROWS =
+            new HashMap<>();
+
+    static {
+        row(Append.class, Phase::onAppend);
+        row(OwnMessage.WriteNow.class, (phase, now) -> phase.onWriteNow());
+        row(OwnMessage.Prepared.class, Phase::onPrepared);
+        row(OwnMessage.Joined.class, Phase::onJoined);
+        row(AwaitRecords.class, Phase::onAwaitRecords);
+        row(AwaitCommitted.class, Phase::onAwaitCommitted);
+        row(AwaitLogEnd.class, Phase::onAwaitLogEnd);
+        row(ReplicaRecords.class, Phase::onReplicaRecords);
+        row(FollowerFetched.class, (phase, fetched) -> phase.onReplicaEvent(event(fetched)));
+        row(CutOff.class, (phase, news) -> phase.onReplicaEvent(new ReplicaEvent.CutOff(news.cutOff())));
+        row(Diverged.class, Phase::onDiverged);
+        row(OutOfRange.class, Phase::onOutOfRange);
+        row(FollowFailed.class, Phase::onFollowFailed);
+        row(OwnMessage.FollowAgain.class, Phase::onFollowAgain);
+        row(OwnMessage.IsrAnswered.class, Phase::onIsrAnswered);
+        row(OwnMessage.ReturnAnswered.class, Phase::onReturnAnswered);
+        row(OwnMessage.FlushDone.class, Phase::onFlushDone);
+        row(OwnMessage.Wake.class, (phase, now) -> phase.onWake());
+        row(OwnMessage.Sweep.class, Phase::onSweep);
+        row(OwnMessage.Background.class, (phase, background) -> phase.onBackground(background.turn()));
+        row(OwnMessage.SettingsChanged.class, (phase, changed) -> phase.onSettingsChanged());
+        row(OwnMessage.Tier.class, Phase::onTier);
+        row(Assign.class, Phase::onAssign);
+        row(DeleteRecords.class, Phase::onDeleteRecords);
+        row(EndTransaction.class, Phase::onEndTransaction);
+        row(AppendCopied.class, Phase::onAppendCopied);
+        row(AbortCopiedTransactions.class, Phase::onAbortCopied);
+        row(PartitionCommand.TruncateCopied.class, Phase::onTruncateCopied);
+        row(DescribeProducers.class, Phase::onDescribeProducers);
+        row(MoveLog.class, Phase::onMoveLog);
+        row(OwnMessage.LogCopied.class, Phase::onLogCopied);
+        row(OwnMessage.LookForSpace.class, (phase, now) -> phase.onLookForSpace());
+        row(ReportDamage.class, Phase::onReportDamage);
+        row(ReportBadBatch.class, Phase::onReportBadBatch);
+        row(OwnMessage.DamageAnswered.class, Phase::onDamageAnswered);
+        row(Close.class, Phase::onClose);
+        row(StopWithShard.class, (phase, stop) -> phase.onStopWithShard());
+        row(OwnMessage.LingerOver.class, (phase, now) -> phase.onLingerOver());
+    }
 
     final ReplicaLifecycle lifecycle;
     final Replica replica;
 
     Phase(ReplicaLifecycle lifecycle) {
-        super(lifecycle.replica.actor);
         this.lifecycle = lifecycle;
         this.replica = lifecycle.replica;
     }
 
+    private static <M extends PartitionMessage> void row(
+            Class<M> kind, BiFunction<Phase, M, Behavior<PartitionMessage>> handler) {
+        ROWS.put(kind, (phase, message) -> handler.apply(phase, kind.cast(message)));
+    }
+
     @Override
-    public final Receive<PartitionMessage> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(Append.class, this::onAppend)
-                .onMessage(OwnMessage.WriteNow.class, now -> onWriteNow())
-                .onMessage(OwnMessage.Prepared.class, this::onPrepared)
-                .onMessage(OwnMessage.Joined.class, this::onJoined)
-                .onMessage(AwaitRecords.class, this::onAwaitRecords)
-                .onMessage(AwaitCommitted.class, this::onAwaitCommitted)
-                .onMessage(AwaitLogEnd.class, this::onAwaitLogEnd)
-                .onMessage(ReplicaRecords.class, this::onReplicaRecords)
-                .onMessage(FollowerFetched.class, fetched -> onReplicaEvent(event(fetched)))
-                .onMessage(CutOff.class, news -> onReplicaEvent(new ReplicaEvent.CutOff(news.cutOff())))
-                .onMessage(Diverged.class, this::onDiverged)
-                .onMessage(OutOfRange.class, this::onOutOfRange)
-                .onMessage(FollowFailed.class, this::onFollowFailed)
-                .onMessage(OwnMessage.FollowAgain.class, this::onFollowAgain)
-                .onMessage(OwnMessage.IsrAnswered.class, this::onIsrAnswered)
-                .onMessage(OwnMessage.ReturnAnswered.class, this::onReturnAnswered)
-                .onMessage(OwnMessage.FlushDone.class, this::onFlushDone)
-                .onMessage(OwnMessage.Wake.class, now -> onWake())
-                .onMessage(OwnMessage.Sweep.class, this::onSweep)
-                .onMessage(OwnMessage.Background.class, background -> onBackground(background.turn()))
-                .onMessage(OwnMessage.SettingsChanged.class, changed -> onSettingsChanged())
-                .onMessage(OwnMessage.Tier.class, this::onTier)
-                .onMessage(Assign.class, this::onAssign)
-                .onMessage(DeleteRecords.class, this::onDeleteRecords)
-                .onMessage(EndTransaction.class, this::onEndTransaction)
-                .onMessage(AppendCopied.class, this::onAppendCopied)
-                .onMessage(AbortCopiedTransactions.class, this::onAbortCopied)
-                .onMessage(PartitionCommand.TruncateCopied.class, this::onTruncateCopied)
-                .onMessage(DescribeProducers.class, this::onDescribeProducers)
-                .onMessage(MoveLog.class, this::onMoveLog)
-                .onMessage(OwnMessage.LogCopied.class, this::onLogCopied)
-                .onMessage(OwnMessage.LookForSpace.class, now -> onLookForSpace())
-                .onMessage(ReportDamage.class, this::onReportDamage)
-                .onMessage(ReportBadBatch.class, this::onReportBadBatch)
-                .onMessage(OwnMessage.DamageAnswered.class, this::onDamageAnswered)
-                .onMessage(Close.class, this::onClose)
-                .onMessage(StopWithShard.class, stop -> onStopWithShard())
-                .onMessage(OwnMessage.LingerOver.class, now -> onLingerOver())
-                .onSignal(PostStop.class, stop -> onPostStop())
-                .build();
+    public final Behavior<PartitionMessage> receive(
+            TypedActorContext<PartitionMessage> actor, PartitionMessage message) {
+        Class<?> kind = message instanceof OwnMessage.Tier ? OwnMessage.Tier.class : message.getClass();
+        var handler = ROWS.get(kind);
+        return handler == null ? Behaviors.unhandled() : handler.apply(this, message);
+    }
+
+    @Override
+    public final Behavior<PartitionMessage> receiveSignal(TypedActorContext<PartitionMessage> actor, Signal signal) {
+        return signal instanceof PostStop ? onPostStop() : Behaviors.unhandled();
     }
 
     /** The error with which this phase refuses requests. */

@@ -5,7 +5,6 @@ import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.storage.LogTurn;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.actors.partition.storage.StorageRefusals;
-import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.controller.ControllerCommand.IsrChanged;
 import akkord.protocol.domain.ErrorCode;
@@ -253,8 +252,7 @@ final class Serving extends Phase {
 
     /** Applies the role, the topic's settings and the node's defaults. */
     private void follow(Assign assign) {
-        settings = TopicConfigSchema.resolve(
-                assign.config(), replica.context.brokerSettings().now());
+        settings = replica.context.brokerSettings().ofTopic(assign.config());
         appends.updateSettings(settings);
         appends.updateMirror(assign.config());
         log.updateSettings(settings);

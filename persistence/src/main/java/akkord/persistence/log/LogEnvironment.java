@@ -35,8 +35,8 @@ public final class LogEnvironment implements AutoCloseable {
     private final Set<PartitionLog> open = ConcurrentHashMap.newKeySet();
     private final Scrubber scrubber;
 
-    /** The topic of the last log that was opened for each partition. An entry stays when the log is closed. */
-    private final Map<TopicPartition, TopicId> topics = new ConcurrentHashMap<>();
+    /** The {@link LogFiles#noteName} of the last log opened for each partition. An entry stays when the log is closed. */
+    private final Map<TopicPartition, String> noteNames = new ConcurrentHashMap<>();
 
     /** Logs whose opening has not succeeded, so that they may not be recovered. */
     private final Set<TopicPartition> unopened = ConcurrentHashMap.newKeySet();
@@ -44,7 +44,7 @@ public final class LogEnvironment implements AutoCloseable {
     /** These logs stay closed until the node restarts. They would look intact, because the page cache has what the disk lacks. */
     private final Map<TopicPartition, IOException> flushFailures = new ConcurrentHashMap<>();
 
-    /** Once set, no file is touched: another process may have locked the folder. Guarded by {@link #topics}. */
+    /** Once set, no file is touched: another process may have locked the folder. Guarded by {@link #noteNames}. */
     private boolean closed;
 
     private final PartitionLog.Registry registry = new PartitionLog.Registry() {
@@ -115,10 +115,11 @@ public final class LogEnvironment implements AutoCloseable {
     public PartitionLog openLog(TopicPartition partition, TopicId topicId, TopicSettings settings) throws IOException {
         IOException why = flushFailures.get(partition);
         if (why != null) throw new IOException("a flush of its folder failed: restart the node", why);
-        synchronized (topics) {
+        String noteName = LogFiles.noteName(partition, topicId);
+        synchronized (noteNames) {
             if (closed) throw new IOException("the node is stopping");
             // From here on the log's folder is not deleted as a stray.
-            topics.put(partition, topicId);
+            noteNames.put(partition, noteName);
         }
         unopened.add(partition);
         PartitionLog log = new PartitionLog(resources, registry, partition, topicId, settings);
@@ -139,7 +140,7 @@ public final class LogEnvironment implements AutoCloseable {
 
     /** The number of logs that were opened and not deleted since. */
     public int logs() {
-        return topics.size();
+        return noteNames.size();
     }
 
     /** Whether every requested log could be opened, and so is recovered. */
@@ -155,7 +156,7 @@ public final class LogEnvironment implements AutoCloseable {
 
     /** Deletes the files of a log that is not open, if there are any. After {@link #close} it leaves that to the next start. */
     public void deleteFiles(TopicPartition partition) throws IOException {
-        synchronized (topics) {
+        synchronized (noteNames) {
             if (closed) return;
         }
         resources.deletedLogs().delete(partition);
@@ -182,7 +183,7 @@ public final class LogEnvironment implements AutoCloseable {
 
     /** Forgets a log whose files are gone. The partition's next log may be created in another folder. */
     public void forget(TopicPartition partition) {
-        topics.remove(partition);
+        noteNames.remove(partition);
         unopened.remove(partition);
         flushFailures.remove(partition);
     }
@@ -190,11 +191,17 @@ public final class LogEnvironment implements AutoCloseable {
     /** The logs in this folder that were not opened: their partition has moved to other nodes, or their topic was deleted. */
     public List<StrayLog> strays() throws IOException {
         List<StrayLog> strays = new ArrayList<>();
+        Set<String> requested = requestedFolders();
         for (String name : LogFiles.folders(folder(), StrayLog.FOLDER)) {
+            if (requested.contains(name)) continue;
             StrayLog log = StrayLog.in(folder().resolve(name));
-            if (log.setAside() || !topics.containsKey(log.partition())) strays.add(log);
+            if (log.setAside() || !noteNames.containsKey(log.partition())) strays.add(log);
         }
         return strays;
+    }
+
+    private Set<String> requestedFolders() {
+        return noteNames.keySet().stream().map(TopicPartition::toString).collect(Collectors.toSet());
     }
 
     /** Deletes a stray log, unless it has been opened meanwhile or has no topic id. */
@@ -202,12 +209,12 @@ public final class LogEnvironment implements AutoCloseable {
         TopicId topic = stray.topic();
         if (topic == null) return;
         DeletedLogs deletedLogs = resources.deletedLogs();
-        synchronized (topics) {
+        synchronized (noteNames) {
             if (closed) return;
             if (stray.folder().toString().endsWith(DamagedLogs.SUFFIX))
                 damagedLogs().drop(stray.folder());
             else if (stray.setAside()) deletedLogs.deleteSetAside(stray.folder(), stray.partition(), topic);
-            else if (!topics.containsKey(stray.partition())) deletedLogs.delete(stray.partition());
+            else if (!noteNames.containsKey(stray.partition())) deletedLogs.delete(stray.partition());
         }
     }
 
@@ -216,9 +223,8 @@ public final class LogEnvironment implements AutoCloseable {
      * them behind, and a new log of that partition would then look damaged. Call it once all logs of the node are open.
      */
     public void forgetAbsent() {
-        synchronized (topics) {
-            Set<String> requested =
-                    topics.keySet().stream().map(TopicPartition::toString).collect(Collectors.toSet());
+        synchronized (noteNames) {
+            Set<String> requested = requestedFolders();
             Predicate<String> isAbsent = note -> !requested.contains(LogFiles.partitionOf(note))
                     && !Files.exists(folder().resolve(LogFiles.partitionOf(note)));
             resources.recoveryPoints().removeIf(isAbsent);
@@ -230,14 +236,14 @@ public final class LogEnvironment implements AutoCloseable {
 
     /** The stored high watermark of the partition's last opened log; 0 if there is none. It may be lower than the true one. */
     public long highWatermark(TopicPartition partition) {
-        TopicId topic = topics.get(partition);
-        return topic == null ? 0 : resources.highWatermarks().of(LogFiles.noteName(partition, topic));
+        String noteName = noteNames.get(partition);
+        return noteName == null ? 0 : resources.highWatermarks().of(noteName);
     }
 
     /** The next {@link #writeHighWatermarks} or {@link #close} stores it. */
     public void noteHighWatermark(TopicPartition partition, long offset) {
-        TopicId topic = topics.get(partition);
-        if (topic != null) resources.highWatermarks().put(LogFiles.noteName(partition, topic), offset);
+        String noteName = noteNames.get(partition);
+        if (noteName != null) resources.highWatermarks().put(noteName, offset);
     }
 
     public void writeHighWatermarks() throws IOException {
@@ -272,7 +278,7 @@ public final class LogEnvironment implements AutoCloseable {
             log.force();
             forced.add(log.partition());
         });
-        return forced.containsAll(topics.keySet());
+        return forced.containsAll(noteNames.keySet());
     }
 
     @FunctionalInterface
@@ -312,7 +318,7 @@ public final class LogEnvironment implements AutoCloseable {
                 throw new IOException("of " + flushFailures.keySet()
                         + " not all that was written is on the disk: a flush has failed");
         } finally {
-            synchronized (topics) {
+            synchronized (noteNames) {
                 closed = true;
             }
             resources.close();

@@ -21,7 +21,7 @@ final class LogStart {
 
     private final Path folder;
     private final Force force;
-    private final Deque<Segment> due = new ArrayDeque<>();
+    private final Deque<Segment> due = new ArrayDeque<>(0);
 
     LogStart(Path folder, Force force) {
         this.folder = folder;
@@ -29,8 +29,10 @@ final class LogStart {
     }
 
     /** The stored log start offset, or 0. */
-    static long noted(Path folder) throws IOException {
-        return all(folder).stream().mapToLong(Long::longValue).max().orElse(0);
+    static long noted(List<Path> files) {
+        long highest = 0;
+        for (Path file : files) highest = Math.max(highest, LogFiles.offset(file, SUFFIX));
+        return highest;
     }
 
     /**

@@ -51,12 +51,12 @@ final class ProducerStates {
      * Rebuilds the table from the newest valid snapshot and the batches after it. Deletes snapshots beyond the log end.
      */
     void recover(LogState state, SegmentReader reader) throws IOException {
-        dropAbove(state.logEndOffset());
         table.load(ProducerSnapshot.EMPTY);
         snapshotOffset = -1;
         long from = state.logStartOffset();
         for (long offset : newestFirst()) {
-            ProducerSnapshot snapshot = offset < state.logStartOffset() ? null : read(offset);
+            boolean isInLog = offset >= state.logStartOffset() && offset <= state.logEndOffset();
+            ProducerSnapshot snapshot = isInLog ? read(offset) : null;
             if (snapshot != null) {
                 table.load(snapshot);
                 from = offset;

@@ -35,6 +35,8 @@ final class Recovery {
     private final PageCache pageCache;
     private final Force force;
     private final @Nullable RecoveryPoint point;
+    /** The files in the folder, once an interrupted compaction has been finished. */
+    private final List<Path> listed;
     /** The stored log start offset. */
     private final long start;
 
@@ -55,7 +57,8 @@ final class Recovery {
         this.pageCache = resources.pageCache();
         this.force = resources.force();
         this.indexIntervalBytes = indexIntervalBytes;
-        this.start = Math.max(LogStart.noted(folder), point == null ? 0 : point.logStartOffset());
+        this.listed = SegmentReplacement.finish(folder, force);
+        this.start = Math.max(LogStart.noted(listed), point == null ? 0 : point.logStartOffset());
         this.point = point == null ? null : point.withStart(start);
     }
 
@@ -147,7 +150,7 @@ final class Recovery {
     private List<Segment> open() throws IOException {
         NavigableMap<Long, Segment> found = new TreeMap<>();
         List<Path> aborted = new ArrayList<>(0);
-        for (Path file : SegmentReplacement.finish(folder, force)) {
+        for (Path file : listed) {
             long base = LogFiles.baseOffset(file);
             if (base >= 0) found.put(base, Segment.open(files, force, file, indexIntervalBytes));
             else if (LogFiles.offset(file, LogFiles.ABORTED_SUFFIX) >= 0) aborted.add(file);

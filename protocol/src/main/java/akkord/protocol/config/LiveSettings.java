@@ -2,6 +2,7 @@ package akkord.protocol.config;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A node's current settings: its file, overridden by the dynamic settings for all nodes, and then by its own. */
 public final class LiveSettings {
@@ -13,6 +14,9 @@ public final class LiveSettings {
     private final BrokerSettings file;
     private Map<String, String> dynamic = Map.of();
     private volatile BrokerSettings now;
+    private volatile @Nullable Resolved resolved;
+
+    private record Resolved(Map<String, String> overrides, BrokerSettings defaults, TopicSettings settings) {}
 
     public LiveSettings(int nodeId, BrokerSettings file) {
         this.nodeId = nodeId;
@@ -28,6 +32,20 @@ public final class LiveSettings {
     /** Any thread; the same object as long as nothing changes. */
     public BrokerSettings now() {
         return now;
+    }
+
+    /**
+     * A topic's overrides over the current defaults. Keeps the last result, which the topic's other partitions then
+     * share. Any thread.
+     */
+    @SuppressWarnings("ReferenceEquality") // see now()
+    public TopicSettings ofTopic(Map<String, String> overrides) {
+        BrokerSettings defaults = now;
+        Resolved last = resolved;
+        if (last != null && last.defaults() == defaults && last.overrides().equals(overrides)) return last.settings();
+        TopicSettings settings = TopicConfigSchema.resolve(overrides, defaults);
+        resolved = new Resolved(Map.copyOf(overrides), defaults, settings);
+        return settings;
     }
 
     /**

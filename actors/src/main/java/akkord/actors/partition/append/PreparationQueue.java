@@ -20,7 +20,7 @@ public final class PreparationQueue {
     private record Place(PendingAppend append, @Nullable Preparation preparation) {}
 
     private final int placesMax;
-    private final Deque<Place> waiting = new ArrayDeque<>();
+    private final Deque<Place> waiting = new ArrayDeque<>(0);
     private @Nullable PendingAppend underWay;
 
     /** @param placesMax the maximum number of waiting appends */

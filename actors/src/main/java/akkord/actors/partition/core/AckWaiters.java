@@ -13,7 +13,7 @@ import java.util.function.Function;
 /** Producers that wait until some offset is passed, in the order of their offsets. */
 final class AckWaiters {
 
-    private final Deque<WrittenAppend> waiting = new ArrayDeque<>();
+    private final Deque<WrittenAppend> waiting = new ArrayDeque<>(0);
 
     /** Retries whose original may not be acknowledged yet. Few, and unordered. */
     private final List<WrittenAppend> repeated = new ArrayList<>();

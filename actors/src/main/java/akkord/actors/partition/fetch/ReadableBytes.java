@@ -1,5 +1,7 @@
 package akkord.actors.partition.fetch;
 
+import java.util.Arrays;
+
 /**
  * Remembers the sizes of the last few writes, to count the bytes between two offsets for a waiting fetch without
  * reading the log.
@@ -12,8 +14,10 @@ final class ReadableBytes {
     /** Larger than any minimum that a fetch waits for. */
     static final long UNKNOWN = Long.MAX_VALUE;
 
-    private final long[] endOffsets = new long[WRITES];
-    private final long[] bytesBelow = new long[WRITES];
+    /** Both have one element until the first write, since most replicas of a large node are idle. */
+    private long[] endOffsets = new long[1];
+
+    private long[] bytesBelow = new long[1];
     private int newest;
     private int oldest;
 
@@ -26,6 +30,10 @@ final class ReadableBytes {
     }
 
     void wrote(long endOffset, long bytes) {
+        if (endOffsets.length < WRITES) {
+            endOffsets = Arrays.copyOf(endOffsets, WRITES);
+            bytesBelow = Arrays.copyOf(bytesBelow, WRITES);
+        }
         long below = bytesBelow[newest] + bytes;
         newest = (newest + 1) % WRITES;
         if (newest == oldest) oldest = (oldest + 1) % WRITES;

@@ -20,12 +20,13 @@ public final class BatchSearch {
 
     private final FileChannel channel;
     private final long endPosition;
-    private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    private final ByteBuffer chunk;
     private final ByteBuffer header = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
 
     public BatchSearch(FileChannel channel, long endPosition) {
         this.channel = channel;
         this.endPosition = endPosition;
+        this.chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, endPosition));
     }
 
     /** Whether the checksum of the {@code size} bytes at {@code position}, all in the file, fits them. */

@@ -21,32 +21,31 @@ public final class EpochCheckpoint {
 
     public static final String FILE = "leader-epoch-checkpoint";
 
-    private final Path file;
+    private final Path folder;
     private final Force force;
     private final ConcurrentNavigableMap<Integer, Long> starts;
     private volatile boolean changed;
 
-    private EpochCheckpoint(Path file, Force force, ConcurrentNavigableMap<Integer, Long> starts) {
-        this.file = file;
+    private EpochCheckpoint(Path folder, Force force, ConcurrentNavigableMap<Integer, Long> starts) {
+        this.folder = folder;
         this.force = force;
         this.starts = starts;
     }
 
     public static EpochCheckpoint empty(Path folder, Force force) {
-        return new EpochCheckpoint(folder.resolve(FILE), force, new ConcurrentSkipListMap<>());
+        return new EpochCheckpoint(folder, force, new ConcurrentSkipListMap<>());
     }
 
     /** Null when the file is missing or damaged. */
     public static @Nullable EpochCheckpoint read(Path folder, Force force) throws IOException {
-        Path file = folder.resolve(FILE);
-        List<String> lines = CheckedText.read(file).lines();
+        List<String> lines = CheckedText.read(folder.resolve(FILE)).lines();
         if (lines == null) return null;
         ConcurrentNavigableMap<Integer, Long> starts = new ConcurrentSkipListMap<>();
         for (String line : lines) {
             String[] fields = line.split(" ");
             starts.put(Integer.parseInt(fields[0]), Long.parseLong(fields[1]));
         }
-        return new EpochCheckpoint(file, force, starts);
+        return new EpochCheckpoint(folder, force, starts);
     }
 
     public int latestEpoch() {
@@ -126,7 +125,7 @@ public final class EpochCheckpoint {
         List<String> lines = new ArrayList<>(starts.size());
         starts.forEach((epoch, start) -> lines.add(epoch + " " + start));
         try {
-            CheckedText.write(file, lines, force);
+            CheckedText.write(folder.resolve(FILE), lines, force);
         } catch (IOException failed) {
             changed = true;
             throw failed;

@@ -77,7 +77,8 @@ public final class LogFiles {
 
     /** Twenty digits, so that names sort as offsets do. */
     public static Path file(Path folder, long baseOffset, String suffix) {
-        return folder.resolve(String.format("%020d%s", baseOffset, suffix));
+        String digits = Long.toString(baseOffset);
+        return folder.resolve("0".repeat(20 - digits.length()) + digits + suffix);
     }
 
     /** The file of a segment's batches. @param rounds 0 unless it was compacted; larger each time */

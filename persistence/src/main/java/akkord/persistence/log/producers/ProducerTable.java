@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProducerTable {
 
-    private static final int PRODUCERS_EXPECTED = 16;
+    private static final int PRODUCERS_EXPECTED = 2;
     private static final float LOAD_FACTOR = 0.75f;
 
     private final int producersMax;
