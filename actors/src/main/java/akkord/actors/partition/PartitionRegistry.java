@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class PartitionRegistry implements LocalPartitions {
     private final AtomicIntegerArray phases = new AtomicIntegerArray(PartitionPhase.values().length);
 
     private volatile Runnable opened = () -> {};
+    private volatile Consumer<TopicPartition> missed = partition -> {};
     private volatile LeaderLease lease = LeaderLease.UNLIMITED;
 
     /**
@@ -32,9 +34,21 @@ public final class PartitionRegistry implements LocalPartitions {
         this.opened = opened;
     }
 
+    /** Sets the only listener that is called when {@link #find} returns null. It runs on any thread and must be quick. */
+    public void whenOneIsMissed(Consumer<TopicPartition> missed) {
+        this.missed = missed;
+    }
+
     @Override
     public @Nullable LocalPartition find(TopicPartition partition) {
-        return handles.get(partition);
+        PartitionHandle handle = handles.get(partition);
+        if (handle == null) missed.accept(partition);
+        return handle;
+    }
+
+    @Override
+    public boolean contains(TopicPartition partition) {
+        return handles.containsKey(partition);
     }
 
     @Nullable

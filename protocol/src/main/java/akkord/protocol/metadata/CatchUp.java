@@ -3,6 +3,7 @@ package akkord.protocol.metadata;
 import akkord.protocol.domain.TopicId;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Whether each replica of a node has been in sync once since the node's start. Partitions without a leader do not count, because
@@ -16,6 +17,7 @@ public final class CatchUp {
     private final int node;
     private Set<Replica> wereInSync = new HashSet<>();
     private volatile int behind = -1;
+    private volatile boolean isOpeningLogs;
 
     public CatchUp(int node) {
         this.node = node;
@@ -36,6 +38,16 @@ public final class CatchUp {
             }
         if (waiting == 0) wereInSync = Set.of();
         behind = waiting;
+    }
+
+    /** Notes that the node serves before {@code allOpen} completes. A replica can be listed as in sync before it is open. */
+    public void awaitLogs(CompletionStage<?> allOpen) {
+        isOpeningLogs = true;
+        allOpen.thenRun(() -> isOpeningLogs = false);
+    }
+
+    public boolean isOpeningLogs() {
+        return isOpeningLogs;
     }
 
     /** Stays true, so that a slow leader cannot make all its followers unready at once. */

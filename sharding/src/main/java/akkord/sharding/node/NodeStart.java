@@ -436,10 +436,25 @@ final class NodeStart {
     }
 
     private void openPartitions(Checked checked, Planes planes, MetadataImage image) {
-        int opened = steps.awaitOpen(planes.partitions().open(image));
+        CompletionStage<Integer> open = planes.partitions().open(image);
+        if (planes.partitions().servesWhileOpening(image)) {
+            LOG.info("this node has many replicas, and serves while it opens them");
+            planes.catchUp().awaitLogs(open);
+            open.thenAcceptAsync(count -> allOpened(checked, planes, count), BESIDE)
+                    .whenComplete((noted, failure) -> {
+                        if (failure == null) LOG.info("all replicas are open");
+                        else LOG.warn("all replicas are open, but the next start will not know it", failure);
+                    });
+        } else {
+            allOpened(checked, planes, steps.awaitOpen(open));
+        }
+    }
+
+    private void allOpened(Checked checked, Planes planes, int count) {
         if (planes.logs().isRecovered()) checked.notes().logsAreWhole();
+        MetadataImage image = checked.cache().image();
         BESIDE.execute(() -> tidy(planes.logs(), image, planes.control().link(), checked.notes()));
-        LOG.debug("{} partitions are open", opened);
+        LOG.debug("{} partitions are open", count);
     }
 
     private void startMetrics(Checked checked, Planes planes, NodeServices services, List<Door.Open> doors) {
@@ -490,7 +505,9 @@ final class NodeStart {
                 .close()
                 .handle((closed, late) -> {
                     if (late != null) LOG.warn("not every partition has closed in time: {}", StartSteps.reason(late));
-                    return closeLogs(logs, late == null);
+                    // A log that was never opened may still have an earlier process's records only in the page cache.
+                    boolean allFlushed = partitions.hasOpenedAll() || ofThisProcess.beganWithAllFlushed();
+                    return closeLogs(logs, late == null && allFlushed);
                 }));
         unowned = null;
         return partitions;

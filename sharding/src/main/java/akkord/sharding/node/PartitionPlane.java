@@ -25,6 +25,7 @@ import akkord.protocol.partition.PartitionCommand.StopWithShard;
 import akkord.sharding.allocation.PartitionSharding;
 import akkord.sharding.allocation.ReplicaId;
 import akkord.sharding.reconcile.Reconciliation;
+import akkord.sharding.reconcile.RequestedPartitions;
 import akkord.sharding.retention.TopicBudgets;
 import akkord.sharding.settings.NodeSettings;
 import java.time.Duration;
@@ -47,6 +48,7 @@ final class PartitionPlane {
     private final PartitionContext context;
     private final ActorRef<Reconciliation.Command> reconciliation;
     private final Compactor compactor;
+    private final CompletableFuture<Integer> open = new CompletableFuture<>();
     private volatile boolean isCutOff;
 
     private PartitionPlane(
@@ -64,6 +66,9 @@ final class PartitionPlane {
             ActorSystem<?> system, NodeSettings settings, PartitionContext context, MetadataCache cache) {
         ActorRef<ShardingEnvelope<PartitionCommand>> region = PartitionSharding.start(
                 system, replica -> replica(context, cache, replica), Partition.dispatcher(), StopWithShard.STOP);
+        RequestedPartitions requested =
+                new RequestedPartitions(settings.bounds().reconcileRequestedMax());
+        context.registry().whenOneIsMissed(requested::add);
         ActorRef<Reconciliation.Command> reconciliation = system.systemActorOf(
                 Reconciliation.create(
                         settings.nodeId(),
@@ -71,6 +76,7 @@ final class PartitionPlane {
                         context.brokerSettings().file().integer("min.insync.replicas"),
                         region,
                         context.registry(),
+                        requested,
                         settings.bounds().reconcileRetry()),
                 "reconciliation",
                 Props.empty());
@@ -124,9 +130,22 @@ final class PartitionPlane {
 
     /** Completes with the number of replicas that {@code image} gives this node, when all of them are open or offline. */
     CompletionStage<Integer> open(MetadataImage image) {
-        CompletableFuture<Integer> open = new CompletableFuture<>();
         reconciliation.tell(new Reconciliation.AwaitOpen(image.version(), open));
-        return open;
+        return open.whenComplete((count, never) -> context.registry().whenOneIsMissed(partition -> {}));
+    }
+
+    /** Whether {@link #open} has completed, so that closing the replicas flushes every log. */
+    boolean hasOpenedAll() {
+        return open.isDone();
+    }
+
+    /** Whether {@code image} gives this node so many replicas that it serves clients while it opens them. */
+    boolean servesWhileOpening(MetadataImage image) {
+        long replicas = image.topics().values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> partition.replicas().contains(settings.nodeId()))
+                .count();
+        return replicas > settings.bounds().startAwaitedReplicasMax();
     }
 
     void useLease(LeaderLease lease) {

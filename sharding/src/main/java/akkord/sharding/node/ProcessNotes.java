@@ -120,6 +120,11 @@ final class ProcessNotes implements LostRecords {
         if (unrecorded.isEmpty() && now != null && !folderWasAway) write(now.withRecordsId(recordsId));
     }
 
+    /** Whether no earlier process has left records that are not on the disk. */
+    boolean beganWithAllFlushed() {
+        return former == null || former.stoppedWell();
+    }
+
     /** Notes a clean stop. Does nothing if {@link #begin} was never called. */
     synchronized void endedWell() {
         LastProcess ending = current;

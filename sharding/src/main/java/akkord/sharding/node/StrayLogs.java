@@ -30,7 +30,7 @@ final class StrayLogs {
     /**
      * Blocks.
      *
-     * @param image the metadata with which the replicas were opened
+     * @param image the metadata once the replicas are open
      */
     static void clear(NodeLogs logs, int nodeId, MetadataImage image, ControllerAccess controller) {
         try {

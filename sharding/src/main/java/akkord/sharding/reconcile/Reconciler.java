@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares this node's replicas in the metadata with the assignments already sent, and returns the difference as
@@ -80,13 +82,25 @@ final class Reconciler {
         return actions;
     }
 
-    /** Passes the slots of the replicas that are {@code open} on to waiting ones. */
-    List<Action> opened(Predicate<TopicPartition> open) {
+    /**
+     * Passes the slots of the replicas that are {@code open} on to waiting ones, first to those that were requested.
+     *
+     * @param requested returns the next one, or null if there is none; asked only while a slot is free
+     */
+    List<Action> opened(Predicate<TopicPartition> open, Supplier<@Nullable ReplicaId> requested) {
         opening.removeIf(replica -> {
             Assign assign = sent.get(replica);
             return assign == null || open.test(assign.partition());
         });
         List<Action> actions = new ArrayList<>();
+        while (opening.size() < openingMax && !waiting.isEmpty()) {
+            ReplicaId replica = requested.get();
+            if (replica == null) break;
+            Assign assign = waiting.get(replica);
+            if (assign == null || closing.containsKey(assign.partition())) continue;
+            waiting.remove(replica);
+            actions.add(takeSlot(replica, assign));
+        }
         fillSlots(actions);
         return actions;
     }
@@ -124,10 +138,14 @@ final class Reconciler {
             Assign assign = entry.getValue();
             if (closing.containsKey(assign.partition())) continue;
             next.remove();
-            sent.put(entry.getKey(), assign);
-            opening.add(entry.getKey());
-            actions.add(new Action.AssignReplica(entry.getKey(), assign));
+            actions.add(takeSlot(entry.getKey(), assign));
         }
+    }
+
+    private Action takeSlot(ReplicaId replica, Assign assign) {
+        sent.put(replica, assign);
+        opening.add(replica);
+        return new Action.AssignReplica(replica, assign);
     }
 
     private Action close(ReplicaId replica, Assign sent, MetadataImage image) {

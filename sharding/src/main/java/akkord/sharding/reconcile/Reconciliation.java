@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.PartitionCommand;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the {@link Reconciler}'s actions through the shard region. An assignment is resent if the replica is not
@@ -60,7 +62,9 @@ public final class Reconciliation {
     private final ActorContext<Command> context;
     private final Reconciler reconciler;
     private final ActorRef<ShardingEnvelope<PartitionCommand>> region;
+    private final int nodeId;
     private final LocalPartitions local;
+    private final RequestedPartitions requested;
     private final List<AwaitOpen> awaiting = new ArrayList<>();
     private MetadataImage image = MetadataImage.EMPTY;
     private boolean repeating;
@@ -69,11 +73,15 @@ public final class Reconciliation {
             ActorContext<Command> context,
             Reconciler reconciler,
             ActorRef<ShardingEnvelope<PartitionCommand>> region,
-            LocalPartitions local) {
+            int nodeId,
+            LocalPartitions local,
+            RequestedPartitions requested) {
         this.context = context;
         this.reconciler = reconciler;
         this.region = region;
+        this.nodeId = nodeId;
         this.local = local;
+        this.requested = requested;
     }
 
     /**
@@ -87,11 +95,12 @@ public final class Reconciliation {
             int minInSync,
             ActorRef<ShardingEnvelope<PartitionCommand>> region,
             LocalPartitions local,
+            RequestedPartitions requested,
             Duration repeatInterval) {
         Behavior<Command> begin = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(Tick.REPEAT, repeatInterval);
-            Reconciliation actor =
-                    new Reconciliation(context, new Reconciler(nodeId, openingMax, minInSync), region, local);
+            Reconciliation actor = new Reconciliation(
+                    context, new Reconciler(nodeId, openingMax, minInSync), region, nodeId, local, requested);
             return Behaviors.receive(Command.class)
                     .onMessage(ImageChanged.class, changed -> actor.onImage(changed.image()))
                     .onMessage(ReplicaClosed.class, closed -> actor.onClosed(closed.replica()))
@@ -125,12 +134,12 @@ public final class Reconciliation {
     }
 
     private Behavior<Command> onOpened() {
-        run(reconciler.opened(this::isOpen));
+        run(reconciler.opened(this::isOpen, this::nextRequested));
         return Behaviors.same();
     }
 
     private Behavior<Command> onRepeat() {
-        run(reconciler.opened(this::isOpen));
+        run(reconciler.opened(this::isOpen, this::nextRequested));
         repeating = true;
         run(reconciler.repeat(this::isOpen));
         repeating = false;
@@ -162,7 +171,7 @@ public final class Reconciliation {
      * nothing is resent to an open replica. A leader that missed an assignment would have all its proposals refused.
      */
     private void tellIfOpen(ReplicaId replica, PartitionCommand.Assign assign) {
-        LocalPartition open = local.find(assign.partition());
+        LocalPartition open = isOpen(assign.partition()) ? local.find(assign.partition()) : null;
         if (open != null && open.view().topicId().equals(replica.topicId()))
             open.actor().tell(assign);
     }
@@ -172,7 +181,15 @@ public final class Reconciliation {
     }
 
     private boolean isOpen(TopicPartition partition) {
-        return local.find(partition) != null;
+        return local.contains(partition);
+    }
+
+    private @Nullable ReplicaId nextRequested() {
+        for (TopicPartition next = requested.take(); next != null; next = requested.take()) {
+            TopicImage topic = image.topics().get(next.topic());
+            if (topic != null) return new ReplicaId(nodeId, topic.id(), next.partition());
+        }
+        return null;
     }
 
     /**
@@ -181,7 +198,7 @@ public final class Reconciliation {
      */
     private boolean everyReplicaIsOpen() {
         if (awaiting.stream().anyMatch(await -> image.version() < await.version())) return false;
-        run(reconciler.opened(this::isOpen));
+        run(reconciler.opened(this::isOpen, this::nextRequested));
         if (reconciler.isOpening()) return false;
         Collection<TopicPartition> assigned = reconciler.assigned();
         if (!assigned.stream().allMatch(this::isOpen)) return false;

@@ -55,6 +55,7 @@ public record NodeSettings(
     /** The timeouts and queue limits of the node's own components. */
     public record Bounds(
             Duration startStepTimeout,
+            int startAwaitedReplicasMax,
             Duration handOverTimeout,
             Duration stopFarewell,
             Duration closeTimeout,
@@ -66,6 +67,7 @@ public record NodeSettings(
             Duration subscribeRetry,
             int metadataWaitingMax,
             int reconcileInFlightMax,
+            int reconcileRequestedMax,
             Duration reconcileRetry,
             int eventsRememberedMax) {}
 

@@ -107,6 +107,7 @@ public final class SettingsReader {
     private NodeSettings.Bounds bounds() {
         return new NodeSettings.Bounds(
                 config.getDuration("akkord.start.step-timeout"),
+                between("akkord.start.awaited-replicas-max", 0, Integer.MAX_VALUE),
                 config.getDuration("akkord.stop.hand-over-timeout"),
                 config.getDuration("akkord.stop.farewell"),
                 config.getDuration("akkord.stop.close-timeout"),
@@ -118,6 +119,7 @@ public final class SettingsReader {
                 config.getDuration("akkord.metadata.subscribe-retry"),
                 between("akkord.metadata.waiting-max", 1, Integer.MAX_VALUE),
                 between("akkord.reconcile.in-flight-max", 1, Integer.MAX_VALUE),
+                between("akkord.reconcile.requested-max", 1, Integer.MAX_VALUE),
                 config.getDuration("akkord.reconcile.retry"),
                 between("akkord.events.remembered-max", 1, 1_000_000));
     }

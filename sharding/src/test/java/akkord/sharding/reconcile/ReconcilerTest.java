@@ -158,10 +158,12 @@ class ReconcilerTest {
 
         assertThat(bounded.reconcile(image)).hasSize(2);
         assertThat(bounded.reconcile(image)).isEmpty();
-        assertThat(bounded.opened(partition -> false)).isEmpty();
-        assertThat(bounded.opened(partition -> partition.partition() == 0)).hasSize(1);
-        assertThat(bounded.opened(partition -> partition.partition() < 2)).hasSize(1);
-        assertThat(bounded.opened(partition -> true)).isEmpty();
+        assertThat(bounded.opened(partition -> false, () -> null)).isEmpty();
+        assertThat(bounded.opened(partition -> partition.partition() == 0, () -> null))
+                .hasSize(1);
+        assertThat(bounded.opened(partition -> partition.partition() < 2, () -> null))
+                .hasSize(1);
+        assertThat(bounded.opened(partition -> true, () -> null)).isEmpty();
     }
 
     @Test
@@ -176,7 +178,7 @@ class ReconcilerTest {
     void newsForAReplicaTakesNoSlot() {
         Reconciler bounded = new Reconciler(1, 1, 1);
         bounded.reconcile(image(topic("orders", ORDERS, led(1, 0), led(1, 0))));
-        bounded.opened(partition -> partition.partition() == 0);
+        bounded.opened(partition -> partition.partition() == 0, () -> null);
 
         assertThat(bounded.reconcile(image(topic("orders", ORDERS, led(1, 1), led(1, 1)))))
                 .hasSize(2);

@@ -15,10 +15,13 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionView;
+import akkord.sharding.allocation.ReplicaId;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +33,7 @@ class ReconciliationTest {
     private static final TopicId TOPIC = new TopicId(1, 1);
 
     private final ActorTestKit kit = ActorTestKit.create();
+    private final RequestedPartitions requested = new RequestedPartitions(3);
 
     @AfterEach
     void stop() {
@@ -41,7 +45,7 @@ class ReconciliationTest {
         TestProbe<ShardingEnvelope<PartitionCommand>> region = kit.createTestProbe();
         FailingOnce local = new FailingOnce();
         ActorRef<Reconciliation.Command> reconciliation =
-                kit.spawn(Reconciliation.create(1, 10, 1, region.getRef(), local, Duration.ofMillis(20)));
+                kit.spawn(Reconciliation.create(1, 10, 1, region.getRef(), local, requested, Duration.ofMillis(20)));
         reconciliation.tell(new Reconciliation.ImageChanged(image(1)));
 
         region.receiveMessage(DEADLINE);
@@ -53,7 +57,7 @@ class ReconciliationTest {
     void anOpenReplicaHearsOfADecisionThatTheRegionHasDropped() {
         TestProbe<PartitionCommand> replica = kit.createTestProbe();
         ActorRef<Reconciliation.Command> reconciliation = kit.spawn(Reconciliation.create(
-                1, 10, 1, kit.system().ignoreRef(), new Open(replica.getRef()), Duration.ofHours(1)));
+                1, 10, 1, kit.system().ignoreRef(), new Open(replica.getRef()), requested, Duration.ofHours(1)));
 
         reconciliation.tell(new Reconciliation.ImageChanged(image(1)));
         reconciliation.tell(new Reconciliation.ImageChanged(image(2)));
@@ -65,9 +69,33 @@ class ReconciliationTest {
                     .isEqualTo(epoch);
     }
 
+    @Test
+    void theLatestRequestedReplicasAreOpenedFirstAndEveryReplicaOnce() {
+        TestProbe<ShardingEnvelope<PartitionCommand>> region = kit.createTestProbe();
+        ActorRef<Reconciliation.Command> reconciliation = kit.spawn(Reconciliation.create(
+                1, 1, 1, region.getRef(), new Open(kit.system().ignoreRef()), requested, Duration.ofHours(1)));
+        requested.add(new TopicPartition("orders", 5)); // dropped: only three are kept
+        requested.add(new TopicPartition("orders", 2));
+        requested.add(new TopicPartition("unknown", 1));
+        requested.add(new TopicPartition("orders", 4));
+        CompletableFuture<Integer> open = new CompletableFuture<>();
+
+        reconciliation.tell(new Reconciliation.ImageChanged(image(1, 6)));
+        reconciliation.tell(new Reconciliation.AwaitOpen(1, open));
+
+        assertThat(region.receiveSeveralMessages(6, DEADLINE))
+                .extracting(sent -> ReplicaId.parse(sent.entityId()).partition())
+                .containsExactly(0, 4, 2, 1, 3, 5);
+        assertThat(open).succeedsWithin(DEADLINE).isEqualTo(6);
+    }
+
     private static MetadataImage image(int partitionEpoch) {
+        return image(partitionEpoch, 1);
+    }
+
+    private static MetadataImage image(int partitionEpoch, int partitions) {
         PartitionImage partition = new PartitionImage(1, 0, partitionEpoch, List.of(1), List.of(1));
-        TopicImage topic = new TopicImage("orders", TOPIC, false, Map.of(), List.of(partition));
+        TopicImage topic = new TopicImage("orders", TOPIC, false, Map.of(), Collections.nCopies(partitions, partition));
         return new MetadataImage(
                 partitionEpoch, "cluster", 1, Map.of(), Map.of("orders", topic), Map.of(TOPIC, "orders"), Map.of());
     }

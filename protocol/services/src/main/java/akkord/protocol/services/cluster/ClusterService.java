@@ -153,7 +153,9 @@ public final class ClusterService implements Cluster {
     private boolean isOffline(TopicImage topic, int number) {
         int leader = topic.partitions().get(number).leader();
         if (leader != context.nodeId()) return leader == PartitionImage.NO_LEADER;
-        LocalPartition local = context.partitions().find(new TopicPartition(topic.name(), number));
+        TopicPartition partition = new TopicPartition(topic.name(), number);
+        LocalPartition local =
+                context.partitions().contains(partition) ? context.partitions().find(partition) : null;
         return local == null || local.view().role() != PartitionView.Role.LEADER;
     }
 

@@ -59,6 +59,7 @@ public final class HealthRoutes {
     }
 
     private static void requireCaughtUp(CatchUp catchUp) {
+        if (catchUp.isOpeningLogs()) throw new HttpError(503, "this node is still opening its logs");
         int behind = catchUp.replicasBehind();
         if (behind < 0) throw new HttpError(503, "the controller has not marked this node as up yet");
         if (behind > 0)
