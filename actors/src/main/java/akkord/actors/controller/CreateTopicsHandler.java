@@ -72,7 +72,8 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
             this.state = state;
             this.repeated = Outcomes.repeated(
                     command.topics().stream().map(NewTopic::name).toList());
-            state.topics().keySet().forEach(name -> namesByCollisionKey.put(TopicName.collisionKey(name), name));
+            if (command.topics().stream().anyMatch(topic -> TopicName.canCollide(topic.name())))
+                for (String name : state.topics().keySet()) namesByCollisionKey.put(TopicName.collisionKey(name), name);
             this.placement = ReplicaPlacement.of(state, rules);
             this.budget = new PartitionBudget(rules.limits(), state.partitionCount());
         }

@@ -46,6 +46,11 @@ public final class TopicName {
         return name.replace('.', '_');
     }
 
+    /** Whether another name can have the same {@link #collisionKey}. */
+    public static boolean canCollide(String name) {
+        return name.indexOf('.') >= 0 || name.indexOf('_') >= 0;
+    }
+
     private static boolean isLegal(int character) {
         return (character >= 'a' && character <= 'z')
                 || (character >= 'A' && character <= 'Z')

@@ -54,6 +54,9 @@ final class Reconciler {
      */
     private final Map<TopicPartition, Action.CloseReplica> closing = new HashMap<>();
 
+    /** The image whose replicas are in {@link #sent} and {@link #waiting}. */
+    private MetadataImage reconciled = MetadataImage.EMPTY;
+
     /**
      * @param openingMax how many replicas may be opening at a time; the others wait
      * @param minInSync {@code min.insync.replicas} from this node's config file
@@ -69,11 +72,17 @@ final class Reconciler {
      * without a free slot are returned later by {@link #opened}. An update of an assigned replica needs no slot.
      */
     List<Action> reconcile(MetadataImage image) {
-        Map<ReplicaId, Assign> wanted = wanted(image);
+        boolean changesAll = image.featureLevel() != reconciled.featureLevel()
+                || !minInSync(image).equals(minInSync(reconciled));
+        Map<ReplicaId, Assign> before = wanted(reconciled, changesAll ? MetadataImage.EMPTY : image);
+        Map<ReplicaId, Assign> wanted = wanted(image, changesAll ? MetadataImage.EMPTY : reconciled);
+        reconciled = image;
         List<Action> actions = new ArrayList<>();
-        for (Map.Entry<ReplicaId, Assign> entry : List.copyOf(sent.entrySet()))
-            if (!wanted.containsKey(entry.getKey())) actions.add(close(entry.getKey(), entry.getValue(), image));
-        waiting.clear();
+        for (ReplicaId replica : before.keySet()) {
+            waiting.remove(replica);
+            Assign assign = sent.get(replica);
+            if (assign != null && !wanted.containsKey(replica)) actions.add(close(replica, assign, image));
+        }
         wanted.forEach((replica, assign) -> {
             if (!sent.containsKey(replica)) waiting.put(replica, assign);
             else if (!assign.equals(sent.put(replica, assign))) actions.add(new Action.AssignReplica(replica, assign));
@@ -164,10 +173,13 @@ final class Reconciler {
                 .isPresent();
     }
 
-    private Map<ReplicaId, Assign> wanted(MetadataImage image) {
+    /** This node's replicas in {@code image}, without the topics that it shares with {@code except}. */
+    @SuppressWarnings("ReferenceEquality") // a delta keeps the objects of unchanged topics
+    private Map<ReplicaId, Assign> wanted(MetadataImage image, MetadataImage except) {
         Map<ReplicaId, Assign> wanted = new LinkedHashMap<>();
         Map<String, String> defaults = Map.of(MIN_IN_SYNC, minInSync(image));
         for (TopicImage topic : image.topics().values()) {
+            if (except.topics().get(topic.name()) == topic) continue;
             List<PartitionImage> partitions = topic.partitions();
             Map<String, String> config = over(over(defaults, configInEffect(topic, image)), mirror(topic));
             for (int number = 0; number < partitions.size(); number++) {

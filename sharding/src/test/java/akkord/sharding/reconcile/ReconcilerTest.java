@@ -100,6 +100,32 @@ class ReconcilerTest {
     }
 
     @Test
+    void aSettingOfAllNodesReachesTheReplicasOfUnchangedTopics() {
+        MetadataImage before = image(topic("orders", ORDERS, led(1, 0)));
+        reconciler.reconcile(before);
+
+        assertThat(reconciler.reconcile(MetadataImage.of(
+                        2, "cluster", 1, Map.of(), before.topics(), Map.of(-1, Map.of("min.insync.replicas", "3")))))
+                .singleElement()
+                .satisfies(
+                        action -> assertThat(((AssignReplica) action).assign().config())
+                                .containsEntry("min.insync.replicas", "3"));
+    }
+
+    @Test
+    void aWaitingReplicaKeepsWaitingWhileOtherTopicsChangeAndGoesWithItsOwn() {
+        Reconciler bounded = new Reconciler(1, 0, 1);
+        TopicImage orders = topic("orders", ORDERS, led(1, 0));
+        TopicImage payments = topic("payments", NEW_ORDERS, led(1, 0));
+        bounded.reconcile(image(orders));
+
+        bounded.reconcile(image(orders, payments));
+        assertThat(bounded.assigned()).hasSize(2);
+        bounded.reconcile(image(payments));
+        assertThat(bounded.assigned()).containsExactly(new TopicPartition("payments", 0));
+    }
+
+    @Test
     void theFilesOfADeletedTopicAreDeleted() {
         reconciler.reconcile(image(topic("orders", ORDERS, led(1, 0))));
 

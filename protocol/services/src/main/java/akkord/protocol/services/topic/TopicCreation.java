@@ -31,6 +31,7 @@ public final class TopicCreation {
     private final ActorSystem<?> system;
     private final TopicContext context;
     private final LocalLeaders led;
+    private final GatheredCreations gathered = new GatheredCreations(topics -> create(topics, false));
 
     public TopicCreation(ActorSystem<?> system, TopicContext context) {
         this.system = system;
@@ -58,6 +59,12 @@ public final class TopicCreation {
         return orExisting(name, -1, config);
     }
 
+    /** As {@link #orExisting}, with one partition, for topics that come in thousands. Concurrent calls share requests. */
+    public CompletionStage<TopicImage> oneOfMany(String name, Map<String, String> config) {
+        return gathered.create(new NewTopic(name, 1, -1, List.of(), config, false))
+                .thenCompose(result -> createdOrExisting(name, result));
+    }
+
     /** @param partitions -1 for the default */
     public CompletionStage<TopicImage> orExisting(String name, int partitions, Map<String, String> config) {
         return orExisting(new NewTopic(name, partitions, -1, List.of(), config, false));
@@ -69,12 +76,13 @@ public final class TopicCreation {
     }
 
     private CompletionStage<TopicImage> orExisting(NewTopic topic) {
-        String name = topic.name();
-        return create(topic, false).thenCompose(result -> {
-            Refusal why = result.why();
-            if (why != null && why.code() != ErrorCode.TOPIC_ALREADY_EXISTS) throw new RefusedException(why);
-            return serving(name, result.version());
-        });
+        return create(topic, false).thenCompose(result -> createdOrExisting(topic.name(), result));
+    }
+
+    private CompletionStage<TopicImage> createdOrExisting(String name, TopicResult result) {
+        Refusal why = result.why();
+        if (why != null && why.code() != ErrorCode.TOPIC_ALREADY_EXISTS) throw new RefusedException(why);
+        return serving(name, result.version());
     }
 
     /**
@@ -93,9 +101,13 @@ public final class TopicCreation {
 
     /** Asks the controller to create the topic. */
     CompletionStage<TopicResult> create(NewTopic topic, boolean validateOnly) {
+        return create(List.of(topic), validateOnly).thenApply(results -> results.get(0));
+    }
+
+    private CompletionStage<List<TopicResult>> create(List<NewTopic> topics, boolean validateOnly) {
         return context.controller()
-                .<TopicResults>ask(replyTo -> new CreateTopics(List.of(topic), validateOnly, replyTo))
-                .thenApply(results -> results.results().get(0));
+                .<TopicResults>ask(replyTo -> new CreateTopics(topics, validateOnly, replyTo))
+                .thenApply(TopicResults::results);
     }
 
     /** The topic as this node knows it, once it knows {@code version} and all its partitions serve. */

@@ -106,7 +106,7 @@ final class QueueCatalog {
 
     private CompletionStage<StoredQueue> create(QueueConfig queue, String topic) {
         Map<String, String> config = context.settings().topicConfig(queue);
-        return context.creation().orExisting(topic, 1, config).thenApply(created -> asQueue(created, queue.name()));
+        return context.creation().oneOfMany(topic, config).thenApply(created -> asQueue(created, queue.name()));
     }
 
     private static StoredQueue asQueue(TopicImage topic, String name) {
