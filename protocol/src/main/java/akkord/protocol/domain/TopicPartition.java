@@ -1,15 +1,15 @@
 package akkord.protocol.domain;
 
-/**
- * One partition of a topic, by the topic's name. The hash codes of topics with similar names collide, so hash maps need
- * the order to find a key quickly.
- */
-public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
+/** One partition of a topic, by the topic's name. */
+public record TopicPartition(String topic, int partition) {
 
+    /**
+     * A record's own hash codes of {@code topic1} and {@code topic2} are 31 apart, so topics with more partitions would
+     * collide. This scatters each run of 16 partitions.
+     */
     @Override
-    public int compareTo(TopicPartition other) {
-        int byTopic = topic.compareTo(other.topic);
-        return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
+    public int hashCode() {
+        return 31 * topic.hashCode() + (partition & 15) + (partition >>> 4) * 0x9E3779B9;
     }
 
     /** As the log and its folders spell it: {@code <topic>-<partition>}. */
