@@ -34,5 +34,7 @@ balance() {
   result "moves: as planned" s "$WORK/balance-planned"
   result "moves: as they took" s "$WORK/balance-took"
   for what in before during after; do result "producer, 99 %, $what the moves" ms "$WORK/balance-$what"; done
+  result "records that took over 80 ms during the moves" "" "$WORK/balance-slow"
+  result "records that the producer sent again" "" "$WORK/balance-retried"
   ratio "producer, 99 %, during / before" "$WORK/balance-during" "$WORK/balance-before"
 }

@@ -24,6 +24,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class Moves {
     private static final byte[] VALUE = new byte[1024];
     private static final int MOVES_SECONDS_MAX = 300;
+    /** The producer's shortest backoff: {@code retry.backoff.ms} less its jitter. */
+    private static final long SLOW_NANOS = 80_000_000;
 
     private static volatile Queue<Long> latencies = new ConcurrentLinkedQueue<>();
     private static volatile boolean ended;
@@ -42,6 +44,10 @@ public final class Moves {
             load.start();
             try {
                 measure(client, Long.parseLong(arguments[5]) * 1000);
+                producer.metrics().forEach((name, metric) -> {
+                    if (name.name().equals("record-retry-total") && name.group().equals("producer-metrics"))
+                        print("retried", (Double) metric.metricValue());
+                });
             } finally {
                 ended = true;
                 load.join();
@@ -86,6 +92,7 @@ public final class Moves {
         print("traffic", peak(spread, BalanceLoad::getBytesPerSecond));
         print("before", p99Millis(before));
         print("during", p99Millis(during));
+        print("slow", during.stream().filter(nanos -> nanos > SLOW_NANOS).count());
         print("after", p99Millis(after));
     }
 
