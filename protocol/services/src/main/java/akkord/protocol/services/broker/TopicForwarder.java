@@ -13,7 +13,6 @@ import akkord.protocol.exchange.Link;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.services.client.Acknowledgement;
-import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.QueueEvent;
 import akkord.protocol.services.client.TopicCalls;
@@ -113,13 +112,13 @@ final class TopicForwarder {
 
     /** A record that the exchange itself has written to the topic does not return to it. */
     private CompletionStage<Routed> publish(FetchedRecord record) {
+        // The group reads by name, so until the binding is removed it also gets the records of a new topic.
+        if (!Objects.requireNonNull(link.instance())
+                .existsIn(broker.context.metadata().image())) return completedFuture(Routed.UNROUTABLE);
         List<RecordHeader> headers = new ArrayList<>();
         record.getHeadersList()
                 .forEach(header -> headers.add(
                         new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null)));
-        if (MessageHeaders.text(headers, MessageHeaders.EXCHANGE)
-                .filter(exchange::equals)
-                .isPresent()) return completedFuture(Routed.UNROUTABLE);
         String path = MessageHeaders.text(headers, PATH_HEADER)
                 .map(earlier -> earlier + "," + topic)
                 .orElse(topic);
@@ -131,6 +130,7 @@ final class TopicForwarder {
                         : ByteString.copyFromUtf8(link.binding().key()),
                 record.getValue(),
                 headers);
+        if (broker.routing.hasWritten(link.host(), exchange, topic, message)) return completedFuture(Routed.UNROUTABLE);
         return broker.forward(
                 link.host(),
                 exchange,
@@ -140,7 +140,7 @@ final class TopicForwarder {
     }
 
     private CompletionStage<AckType> afterFailure(FetchedRecord record, CallFailure why) {
-        if (why.isRetriable() || BrokerFailure.of(why).kind() == BrokerFailure.Kind.FULL)
+        if (!Broker.refusesMessage(why))
             return broker.context.after(RETRY_PAUSE).thenApply(paused -> AckType.RELEASE);
         LOG.warn(
                 "the record at offset {} of topic {} is not forwarded to exchange {}: {}",

@@ -1,6 +1,7 @@
 package akkord.protocol.services.mirror;
 
 import akkord.protocol.config.CleanupPolicy;
+import akkord.protocol.config.TopicSettings;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.MirrorStep;
 import akkord.protocol.domain.TopicPartition;
@@ -58,6 +59,9 @@ final class MirrorFetcher implements Runnable {
 
     private static final long METADATA_INTERVAL_MILLIS = 30_000;
     private static final long METADATA_RETRY_MILLIS = 100;
+
+    /** Bounds the memory of the audits of compacted partitions. */
+    private static final int AUDITS_MAX = 4;
 
     private final MirrorContext context;
     private final String name;
@@ -149,12 +153,18 @@ final class MirrorFetcher implements Runnable {
             if (step != null && steps.size() < TargetCluster.STEPS_PER_COMMAND) steps.add(step);
         }
         if (!steps.isEmpty()) report(steps);
+        beginAudits();
         SourceMetadata known = metadata;
         if (known != null)
             for (PartitionFeed feed : leaderless)
                 if (feed.next(nowMillis) != PartitionMirror.NOTHING) failed(feed, known.whyNoLeader(feed.partition));
         if (!feeds.isEmpty() && !isAskingMetadata && nowMillis >= metadataDueMillis)
             refreshMetadata(connected, nowMillis);
+    }
+
+    private void beginAudits() {
+        long running = feeds.values().stream().filter(PartitionFeed::hasAudit).count();
+        for (PartitionFeed feed : feeds.values()) if (running < AUDITS_MAX && feed.beginAuditIfDue()) running++;
     }
 
     private boolean leads(PartitionFeed feed) {
@@ -170,14 +180,13 @@ final class MirrorFetcher implements Runnable {
         long led = 0;
         for (TopicImage topic : image.topics().values()) {
             if (mirror == null || !topic.isReadOnly() || !topic.isOfMirror(name)) continue;
-            CleanupPolicy policy =
-                    new TopicConfigs(context.nodeSettings()).of(topic).cleanupPolicy();
+            TopicSettings settings = new TopicConfigs(context.nodeSettings()).of(topic);
             for (int number = 0; number < topic.partitions().size(); number++) {
                 all++;
                 if (topic.partitions().get(number).leader() != context.nodeId()) continue;
                 led++;
                 PartitionFeed feed =
-                        feed(new TopicPartition(topic.name(), number), assignment(mirror, topic, number, policy));
+                        feed(new TopicPartition(topic.name(), number), assignment(mirror, topic, number, settings));
                 if (feed != null) next.put(feed.partition, feed);
             }
         }
@@ -193,7 +202,8 @@ final class MirrorFetcher implements Runnable {
     }
 
     private static PartitionFeed.Assignment assignment(
-            MirrorImage mirror, TopicImage topic, int number, CleanupPolicy policy) {
+            MirrorImage mirror, TopicImage topic, int number, TopicSettings settings) {
+        CleanupPolicy policy = settings.cleanupPolicy();
         MirroredTopic mirrored = Objects.requireNonNull(topic.mirror());
         return new PartitionFeed.Assignment(
                 topic.id(),
@@ -207,7 +217,9 @@ final class MirrorFetcher implements Runnable {
                         policy.deletes() || !policy.compacts(),
                         mirror.skipsLostRecords(),
                         mirrored.discarding().contains(number),
-                        policy.compacts() && mirrored.unconfirmed().contains(number)));
+                        policy.compacts() && mirrored.unconfirmed().contains(number),
+                        mirrored.unaudited().contains(number),
+                        settings.compaction().deleteRetentionMillis()));
     }
 
     private @Nullable PartitionFeed feed(TopicPartition partition, PartitionFeed.Assignment assignment) {
@@ -302,14 +314,17 @@ final class MirrorFetcher implements Runnable {
         SourceClient.FetchLimits limits = context.settings().fetch();
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         List<PartitionFeed> locating = new ArrayList<>();
+        Map<TopicPartition, Long> alone = null;
         boolean isWanted = false;
         for (PartitionFeed feed : led) {
             long next = feed.next(nowMillis);
             if (next == PartitionMirror.RANGE) locating.add(feed);
+            else if (next >= 0 && feed.fetchesAlone()) alone = Map.of(feed.partition, next);
             else if (next >= 0) offsets.put(feed.partition, next);
             else isWanted |= feed.isDueSoon(nowMillis, limits.waitMillis());
         }
         if (!locating.isEmpty()) locate(connected, known, broker, locating);
+        else if (alone != null) fetch(connected, known, broker, led, alone, SHORT_WAIT_MILLIS);
         else if (!offsets.isEmpty())
             fetch(connected, known, broker, led, offsets, isWanted ? SHORT_WAIT_MILLIS : limits.waitMillis());
     }
@@ -377,11 +392,14 @@ final class MirrorFetcher implements Runnable {
                         SourceResult<SourceRead> result = results.get(feed.partition);
                         if (result == null || !isCurrent(feed, known)) continue;
                         SourceRead read = result.value();
-                        if (read == null) failed(feed, result.problem());
+                        long offset = Objects.requireNonNull(offsets.get(feed.partition));
+                        if (result.problem().equals(SourceResult.TOO_LARGE))
+                            feed.onTooLarge(offset, offsets.size() == 1);
+                        else if (read == null) failed(feed, result.problem());
                         else {
                             if (bytesPerSecond > 0) rate.take(read.batches().remaining());
                             copiedBytes.add(read.batches().remaining());
-                            feed.onRead(Objects.requireNonNull(offsets.get(feed.partition)), read);
+                            feed.onRead(offset, read);
                         }
                     }
                 });

@@ -41,6 +41,11 @@ final class PartitionFeed {
     /** A complete partition counts as lagging when the source has not confirmed that for so many waits of a fetch. */
     private static final int FETCH_WAITS_FRESH = 4;
 
+    private static final String AUDITING = "its keys are being compared with the source's";
+
+    /** About 10 MB. */
+    private static final int AUDIT_SUSPECTS_MAX = 100_000;
+
     /** The part of the metadata that decides what the feed does. */
     record Assignment(
             TopicId topicId,
@@ -73,6 +78,7 @@ final class PartitionFeed {
     private long retryMillis = RETRY_MILLIS_MIN;
     private boolean isSealing;
     private boolean isSealed;
+    private boolean fetchesAlone;
 
     /** @param former the partition's previous feed on this node, whose last sight of the source is kept */
     PartitionFeed(
@@ -121,6 +127,17 @@ final class PartitionFeed {
         return step;
     }
 
+    boolean hasAudit() {
+        return core.hasAudit();
+    }
+
+    /** Returns whether an audit has begun. */
+    boolean beginAuditIfDue() {
+        if (!core.awaitsAudit()) return false;
+        core.beginAudit(AUDIT_SUSPECTS_MAX);
+        return true;
+    }
+
     void onRange(long start, long end) {
         if (onlyWatches()) {
             watchedEnd = end;
@@ -139,6 +156,7 @@ final class PartitionFeed {
     }
 
     void onRead(long offset, SourceRead read) {
+        if (core.isCopying()) fetchesAlone = false;
         if (onlyWatches()) return;
         try {
             run(core.onRead(offset, read, System.currentTimeMillis()));
@@ -155,6 +173,18 @@ final class PartitionFeed {
         else core.onSourceError();
         backOff(reason);
         publish();
+    }
+
+    /** Whether its next fetch has to show if it is the partition with a batch above the limit. */
+    boolean fetchesAlone() {
+        return fetchesAlone;
+    }
+
+    /** @param wasAlone whether the fetch had no other partition */
+    void onTooLarge(long offset, boolean wasAlone) {
+        fetchesAlone = !wasAlone;
+        if (wasAlone) run(List.of(new MirrorEffect.Stop(new MirroredTopic.Stop(MirroredTopic.Cause.UNUSABLE, offset))));
+        onProblem("");
     }
 
     /** The log of another leader, or of another epoch, is compared again, also if no request has failed. */
@@ -211,6 +241,8 @@ final class PartitionFeed {
                                         + skipped.belowOffset()
                                         + ", which its source has deleted before they were copied",
                                 Map.of("topic", partition.topic()));
+            } else if (effect instanceof MirrorEffect.RequireAudit) {
+                step = new MirrorStep.RequireAudit(assignment.topicId(), partition.partition(), epoch);
             } else {
                 step = new MirrorStep.Realigned(assignment.topicId(), partition.partition(), epoch);
             }
@@ -272,7 +304,7 @@ final class PartitionFeed {
                 state(),
                 seenEnd >= 0 ? seenEnd : progress.sourceEnd(),
                 Math.max(core.completeMillis(), progress.completeMillis()),
-                stop != null ? stop.sentence() : problem);
+                stop != null ? stop.sentence() : problem.isEmpty() && core.hasAudit() ? AUDITING : problem);
     }
 
     private State state() {
