@@ -1,5 +1,6 @@
 package akkord.protocol.codec;
 
+import akkord.protocol.batch.RecordBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,22 @@ public enum BatchCompression {
         if (number < 0 || number >= values().length)
             throw new DamagedBatchException("a batch names the compression codec " + number + ", which does not exist");
         return values()[number];
+    }
+
+    /**
+     * Compresses one batch, from position to limit, and gives it a new checksum. Returns {@code batch} itself if that is compressed
+     * already, or if this codec would not make it smaller.
+     */
+    public ByteBuffer ifSmaller(ByteBuffer batch) {
+        int at = batch.position();
+        if (this == NONE || RecordBatch.compressionCodec(batch, at) != NONE.ordinal()) return batch;
+        byte[] records = new byte[batch.remaining() - RecordBatch.HEADER_BYTES];
+        batch.get(at + RecordBatch.HEADER_BYTES, records);
+        ByteBuffer compressed = compress(records, records.length, RecordBatch.HEADER_BYTES);
+        if (compressed.limit() >= batch.remaining()) return batch;
+        compressed.put(0, batch, at, RecordBatch.HEADER_BYTES);
+        RecordBatch.setCodecAndSize(compressed, 0, ordinal(), compressed.limit());
+        return compressed;
     }
 
     /** The first {@code length} of {@code bytes}, compressed, after {@code headroom} bytes left free. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Walks over the uncompressed records of a batch. Whatever the bytes are, it reads nothing outside them and
  * makes nothing larger than they are.
  */
-final class RecordParser {
+public final class RecordParser {
 
     private final byte[] bytes;
     private final int end;
@@ -19,7 +19,7 @@ final class RecordParser {
     private long timestampDelta;
     private int offsetDelta;
 
-    RecordParser(byte[] bytes, int from, int end) {
+    public RecordParser(byte[] bytes, int from, int end) {
         this.bytes = bytes;
         this.at = from;
         this.recordEnd = from;
@@ -27,7 +27,7 @@ final class RecordParser {
     }
 
     /** Goes to the next record, wherever in the present one the parser stands. */
-    void next() throws DamagedBatchException {
+    public void next() throws DamagedBatchException {
         at = recordEnd;
         recordEnd = end;
         int length = length();
@@ -43,17 +43,16 @@ final class RecordParser {
         return recordEnd == end;
     }
 
-    long timestampDelta() {
+    public long timestampDelta() {
         return timestampDelta;
     }
 
-    int offsetDelta() {
+    public int offsetDelta() {
         return offsetDelta;
     }
 
     /** The next length-prefixed part: key, then value. */
-    @Nullable
-    ByteString part() throws DamagedBatchException {
+    public @Nullable ByteString part() throws DamagedBatchException {
         int length = length();
         if (length < 0) return null;
         ByteString part = UnsafeByteOperations.unsafeWrap(bytes, at, length);
@@ -62,7 +61,7 @@ final class RecordParser {
     }
 
     /** After key and value. */
-    List<RecordHeader> headers(long countMax) throws DamagedBatchException, BatchTooLargeException {
+    public List<RecordHeader> headers(long countMax) throws DamagedBatchException, BatchTooLargeException {
         int count = length();
         if (count == 0) return List.of();
         if (count < 0) throw damaged();

@@ -13,6 +13,7 @@ import java.util.Random;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,6 +134,14 @@ class BatchRoundTripTest {
         // From the tests of Kafka's clients: murmur2("21") and murmur2("foobar").
         assertThat(PartitionHash.partition("21".getBytes(), 1 << 30)).isEqualTo((-973932308 & 0x7fffffff) % (1 << 30));
         assertThat(PartitionHash.partition("foobar".getBytes(), 7)).isEqualTo((-790332482 & 0x7fffffff) % 7);
+        Random random = new Random(1);
+        for (int length = 0; length < 200; length++) {
+            byte[] key = new byte[length];
+            random.nextBytes(key);
+            assertThat(PartitionHash.partition(key, Integer.MAX_VALUE))
+                    .as("a key of %d bytes", length)
+                    .isEqualTo(Utils.toPositive(Utils.murmur2(key)) % Integer.MAX_VALUE);
+        }
     }
 
     private static ByteBuffer build(BatchCompression compression, List<Message> messages) {
@@ -141,7 +150,7 @@ class BatchRoundTripTest {
             long before = builder.sizeInBytes();
             builder.add(message.timestamp, message.key, message.value, message.headers);
             assertThat(builder.sizeInBytes() - before)
-                    .isLessThanOrEqualTo(BatchBuilder.sizeInBytesMax(message.key, message.value, message.headers));
+                    .isLessThanOrEqualTo(PlainBatchBuilder.sizeInBytesMax(message.key, message.value, message.headers));
         }
         return builder.build();
     }

@@ -1,7 +1,7 @@
 package akkord.sharding.cli.produce;
 
 import akkord.protocol.batch.RecordBatch;
-import akkord.protocol.codec.BatchBuilder;
+import akkord.protocol.codec.PlainBatchBuilder;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
@@ -53,7 +53,7 @@ record RecordParser(
         List<RecordHeader> headers = record.getHeadersList().stream()
                 .map(header -> new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null))
                 .toList();
-        return BatchBuilder.sizeInBytesMax(
+        return PlainBatchBuilder.sizeInBytesMax(
                 record.hasKey() ? record.getKey() : null, record.hasValue() ? record.getValue() : null, headers);
     }
 

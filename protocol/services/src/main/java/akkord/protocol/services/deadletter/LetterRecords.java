@@ -1,7 +1,7 @@
 package akkord.protocol.services.deadletter;
 
 import akkord.protocol.batch.RecordBatch;
-import akkord.protocol.codec.BatchBuilder;
+import akkord.protocol.codec.PlainBatchBuilder;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -86,7 +86,7 @@ final class LetterRecords {
         for (Header each : headers(letter, offset)) headers.add(of(each));
         @Nullable ByteString key = original.hasKey() ? original.getKey() : null;
         @Nullable ByteString value = original.hasValue() ? original.getValue() : null;
-        return RecordBatch.HEADER_BYTES + BatchBuilder.sizeInBytesMax(key, value, headers) <= batchBytesMax;
+        return RecordBatch.HEADER_BYTES + PlainBatchBuilder.sizeInBytesMax(key, value, headers) <= batchBytesMax;
     }
 
     private static RecordHeader of(Header header) {

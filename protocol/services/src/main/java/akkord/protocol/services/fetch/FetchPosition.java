@@ -11,15 +11,21 @@ import akkord.protocol.domain.TopicPartition;
  * @param end the offset to stop at, or {@link Long#MAX_VALUE}
  */
 record FetchPosition(
-        TopicPartition partition, TopicId topicId, long offset, long clientOffset, long end, Isolation isolation) {
+        TopicPartition partition,
+        TopicId topicId,
+        long offset,
+        long clientOffset,
+        long end,
+        Isolation isolation,
+        RecordForm form) {
 
     FetchPosition at(long newOffset) {
-        return new FetchPosition(partition, topicId, newOffset, clientOffset, end, isolation);
+        return new FetchPosition(partition, topicId, newOffset, clientOffset, end, isolation, form);
     }
 
     /** This position after it was sent to the client. */
     FetchPosition answered() {
-        return new FetchPosition(partition, topicId, offset, offset, end, isolation);
+        return new FetchPosition(partition, topicId, offset, offset, end, isolation, form);
     }
 
     boolean isAtEnd() {

@@ -92,11 +92,12 @@ final class FetchReads {
         if (request.getPartitionsCount() == 0)
             throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request names no partitions");
         Isolation isolation = request.getUncommitted() ? Isolation.UNCOMMITTED : Isolation.COMMITTED;
+        RecordForm form = RecordForm.of(request);
         List<CompletableFuture<FetchPosition>> starts = new ArrayList<>();
         for (PartitionFetch fetch : request.getPartitionsList()) {
             try {
                 if (request.getExactEnd()) reader.checkKnowsEnd(request, fetch);
-                starts.add(reader.start(fetch, request.getUntilEnd(), isolation, files));
+                starts.add(reader.start(fetch, request.getUntilEnd(), isolation, form, files));
             } catch (RefusedException refusal) {
                 starts.add(CompletableFuture.failedFuture(refusal));
             }
@@ -117,7 +118,8 @@ final class FetchReads {
                 if (!(failed.getCause() instanceof RefusedException refusal)) throw failed;
                 PartitionFetch fetch = request.getPartitions(i);
                 TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
-                FetchPosition nowhere = new FetchPosition(partition, TopicId.ZERO, -1, -1, Long.MAX_VALUE, isolation);
+                FetchPosition nowhere = new FetchPosition(
+                        partition, TopicId.ZERO, -1, -1, Long.MAX_VALUE, isolation, RecordForm.of(request));
                 refused.add(PartitionReader.refused(nowhere, refusal.refusal()));
             }
         }

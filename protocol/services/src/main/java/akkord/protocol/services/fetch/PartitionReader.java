@@ -16,6 +16,7 @@ import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.grpc.v1.StoredBatches;
 import akkord.protocol.partition.AbortedBatches;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
@@ -77,7 +78,7 @@ final class PartitionReader {
      * Throws or fails with a {@link RefusedException} if the partition cannot be read, or not from there.
      */
     CompletableFuture<FetchPosition> start(
-            PartitionFetch fetch, boolean untilEnd, Isolation isolation, Executor executor) {
+            PartitionFetch fetch, boolean untilEnd, Isolation isolation, RecordForm form, Executor executor) {
         TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
         LocalPartition local = led.partition(partition);
         PartitionView view = local.view();
@@ -87,7 +88,7 @@ final class PartitionReader {
                     long offset = answer.orRefuse(partition);
                     checkRange(local, offset, view);
                     long end = untilEnd ? isolation.end(view) : Long.MAX_VALUE;
-                    return new FetchPosition(partition, view.topicId(), offset, offset, end, isolation);
+                    return new FetchPosition(partition, view.topicId(), offset, offset, end, isolation, form);
                 });
     }
 
@@ -134,7 +135,7 @@ final class PartitionReader {
                 : find(log, from, below, records, bytesMax, atLeastOneBatch);
         long next = found.nextOffset;
         FetchPosition reached = from.at(next);
-        FetchPosition again = records.getRecordsCount() > 0 ? from : reached;
+        FetchPosition again = hasRecords(records) ? from : reached;
         boolean isFull = log != null && next < below;
         boolean isNews = next != from.clientOffset() || reached.isAtEnd();
         return new PartitionRead(
@@ -163,23 +164,44 @@ final class PartitionReader {
             try (LogSlice slice = log.read(next, below, most, atLeastOneBatch)) {
                 // Compaction may leave nothing up to the end.
                 if (slice.length() == 0) return new DecodedRecords(0, atLeastOneBatch ? below : next);
-                DecodedRecords decoded = decode(
-                        slice, next, below, records, bytesMax, filter(log, from, Math.min(below, slice.endOffset())));
-                if (records.getRecordsCount() > 0)
+                DecodedRecords decoded = take(log, slice, from.at(next), below, records, bytesMax);
+                if (hasRecords(records))
                     return new DecodedRecords(Math.max(slice.length(), decoded.bytes), decoded.nextOffset);
                 next = decoded.nextOffset;
                 passed += slice.length();
             } catch (RemoteReadPendingException pending) {
                 // Keep the progress over skipped batches, whose chunks the cache may drop.
-                if (passed == 0 || records.getRecordsCount() > 0) throw pending;
+                if (passed == 0 || hasRecords(records)) throw pending;
                 break;
             }
         }
         return new DecodedRecords(0, next);
     }
 
-    private static BatchReader.Filter filter(LogReader log, FetchPosition from, long below) {
-        return from.isolation() == Isolation.COMMITTED ? new AbortedBatches(log, below)::has : BatchReader.Filter.NONE;
+    private static boolean hasRecords(PartitionRecords.Builder records) {
+        return records.getRecordsCount() > 0 || records.hasBatches();
+    }
+
+    /** Adds the slice's records from {@code from} on: as stored batches if the reader takes them, otherwise decoded. */
+    private DecodedRecords take(
+            LogReader log,
+            LogSlice slice,
+            FetchPosition from,
+            long below,
+            PartitionRecords.Builder records,
+            int bytesMax)
+            throws IOException {
+        ByteBuffer batches = ByteBuffer.allocate(slice.length());
+        slice.copyTo(batches);
+        BatchReader.Filter filter = from.isolation() == Isolation.COMMITTED
+                ? new AbortedBatches(log, Math.min(below, slice.endOffset()))::has
+                : BatchReader.Filter.NONE;
+        RecordForm.Selection stored = from.form().select(batches.flip(), filter, FetchBytes.recordsMax(bytesMax));
+        if (stored == null) return decode(slice, batches, from.offset(), below, records, bytesMax, filter);
+        if (!stored.bytes().isEmpty())
+            records.setBatches(
+                    StoredBatches.newBuilder().setBytes(stored.bytes()).setFirstOffset(from.offset()));
+        return new DecodedRecords(stored.bytes().size(), Math.max(from.offset(), Math.min(below, stored.nextOffset())));
     }
 
     /** @param bytes of records in the answer @param nextOffset where to go on */
@@ -192,16 +214,15 @@ final class PartitionReader {
      */
     private DecodedRecords decode(
             LogSlice slice,
+            ByteBuffer batches,
             long offset,
             long below,
             PartitionRecords.Builder records,
             int bytesMax,
             BatchReader.Filter filter)
             throws IOException {
-        ByteBuffer batches = ByteBuffer.allocate(slice.length());
-        slice.copyTo(batches);
         DecodingPermit permit = DecodingPermit.open();
-        BatchReader reader = new BatchReader(batches.flip(), decompressedBytesMax, filter, permit);
+        BatchReader reader = new BatchReader(batches, decompressedBytesMax, filter, permit);
         long answerMax = 2L * Math.max(1, bytesMax);
         int recordsLeft = FetchBytes.recordsMax(bytesMax);
         int bytes = 0;

@@ -9,6 +9,7 @@ import akkord.protocol.grpc.health.v1.Health;
 import akkord.protocol.grpc.v1.Backups;
 import akkord.protocol.grpc.v1.BackupsClient;
 import akkord.protocol.grpc.v1.Balance;
+import akkord.protocol.grpc.v1.Batches;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterClient;
 import akkord.protocol.grpc.v1.Consumer;
@@ -76,6 +77,7 @@ import akkord.protocol.services.deadletter.DeadLetterCopy;
 import akkord.protocol.services.deadletter.DeadLetterSettings;
 import akkord.protocol.services.fanout.SharedReader;
 import akkord.protocol.services.feature.FeaturesService;
+import akkord.protocol.services.fetch.DecodedFetch;
 import akkord.protocol.services.fetch.RemoteFetch;
 import akkord.protocol.services.group.GroupsService;
 import akkord.protocol.services.mirror.MirrorContext;
@@ -85,6 +87,7 @@ import akkord.protocol.services.monitor.MonitorContext;
 import akkord.protocol.services.monitor.MonitorService;
 import akkord.protocol.services.monitor.MonitorSettings;
 import akkord.protocol.services.payload.PayloadsService;
+import akkord.protocol.services.produce.BatchesService;
 import akkord.protocol.services.produce.PeersService;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProduceContext;
@@ -172,7 +175,11 @@ public final class NodeServices {
                 new RemoteFetch(system, leaders::fetch, context.metadata(), context.leaders(), settings.fetch());
         Query query = queries(system, context, leaders);
         ConsumeCall consumer = new ConsumeCall(system, consumers(system, context, fetch.forMembers()));
-        ProduceCall produce = new ProduceCall(system, writing(system, context, settings, creation));
+        ProduceContext writing = writing(system, context, settings, creation);
+        ProduceCall produce = new ProduceCall(system, writing);
+        ProducerService producer = new ProducerService(produce, settings.produce());
+        Batches batches =
+                new BatchesService(produce, producer, writing, fetch, context.nodeId(), system.executionContext());
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
         durableQueues = Suppliers.memoize(() -> new DurableQueues(
@@ -204,8 +211,9 @@ public final class NodeServices {
         Schemas schemas = schemas(system, context);
         mirrors = new MirrorsService(system, () -> forMirrors(system, context, settings, schemas));
         List<Service<?>> all = new ArrayList<>(List.of(
-                new Service<>(Producer.name, Producer.class, new ProducerService(produce, settings.produce())),
-                new Service<>(Fetch.name, Fetch.class, fetch),
+                new Service<>(Producer.name, Producer.class, producer),
+                new Service<>(Batches.name, Batches.class, batches),
+                new Service<>(Fetch.name, Fetch.class, new DecodedFetch(fetch)),
                 new Service<>(Payloads.name, Payloads.class, new PayloadsService(context.payloads(system))),
                 new Service<>(Query.name, Query.class, query),
                 Service.perCaller(Sql.name, Sql.class, sql::of),

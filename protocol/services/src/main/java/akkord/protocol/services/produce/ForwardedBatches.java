@@ -18,24 +18,33 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a client's request for one partition that another node leads. Any thread. */
 final class ForwardedBatches {
 
     private static final long UNKNOWN = -1;
 
-    private final ProduceRequest request;
-    private final ProducePlan plan;
+    private final BatchesPart head;
+    private final ByteBuffer batches;
+    private final @Nullable Supplier<ProduceRequest> asRecords;
     private final TopicPartition partition;
     private final int partBytesMax;
     private final CompletableFuture<AppendResult> answer = new CompletableFuture<>();
     private volatile long number;
 
-    /** @param partBytesMax how much of it one message may carry */
-    ForwardedBatches(ProduceRequest request, ProducePlan plan, int partition, int partBytesMax) {
-        this.request = request;
-        this.plan = plan;
-        this.partition = new TopicPartition(request.getTopic(), partition);
+    /**
+     * @param head the destination and terms, without number, size and batches
+     * @param asRecords the same write for a leader of an older release, with timestamps; null if that cannot take it
+     * @param partBytesMax how much of it one message may carry
+     */
+    ForwardedBatches(
+            BatchesPart head, ByteBuffer batches, @Nullable Supplier<ProduceRequest> asRecords, int partBytesMax) {
+        this.head = head;
+        this.batches = batches.slice();
+        this.asRecords = asRecords;
+        this.partition = new TopicPartition(head.getTopic(), head.getPartition());
         this.partBytesMax = partBytesMax;
     }
 
@@ -56,19 +65,13 @@ final class ForwardedBatches {
     /** None if the request was abandoned while it waited in its link. */
     List<BatchesPart> parts() {
         if (answer.isDone()) return List.of();
-        ByteBuffer batches = plan.batchesOf(partition.partition());
         List<BatchesPart> parts = new ArrayList<>();
         for (int at = 0; at < batches.limit(); at += partBytesMax) {
-            BatchesPart.Builder part = BatchesPart.newBuilder().setNumber(number);
-            if (at == 0)
-                part.setTopic(partition.topic())
-                        .setPartition(partition.partition())
-                        .setAcks(request.getAcks())
-                        .setTimeoutMs(request.getTimeoutMs())
-                        .setSize(batches.limit())
-                        .setTransactionalId(request.getTransaction().getTransactionalId());
+            BatchesPart.Builder part = at == 0 ? head.toBuilder().setSize(batches.limit()) : BatchesPart.newBuilder();
             ByteBuffer bytes = batches.slice(at, Math.min(partBytesMax, batches.limit() - at));
-            parts.add(part.setBatches(UnsafeByteOperations.unsafeWrap(bytes)).build());
+            parts.add(part.setNumber(number)
+                    .setBatches(UnsafeByteOperations.unsafeWrap(bytes))
+                    .build());
         }
         return parts;
     }
@@ -86,27 +89,16 @@ final class ForwardedBatches {
 
     /** Sends the records as a client's produce request, for a node of an older release. */
     void sendBy(ForwardStream stream) {
-        if (request.hasTransaction()) {
+        if (asRecords == null) {
             answer.complete(new NotAppended(new Refusal(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "the node that leads partition " + partition + " is of a release without transactions")));
+                    "the node that leads partition " + partition
+                            + " is of a release without transactions and batch calls")));
             return;
         }
-        ProduceRequest.Builder part = ProduceRequest.newBuilder()
-                .setTopic(request.getTopic())
-                .setPartition(partition.partition())
-                .setAcks(request.getAcks())
-                .setCompression(request.getCompression())
-                .setTimeoutMs(request.getTimeoutMs())
-                .setOnlyHere(true);
-        int first = -1;
-        for (int i = 0; i < plan.partitionOf().length; i++) {
-            if (plan.partitionOf()[i] != partition.partition()) continue;
-            if (first < 0) first = i;
-            part.addRecords(request.getRecords(i).toBuilder().setTimestampMs(plan.timestampMillis()[i]));
-        }
-        long firstTimestamp = plan.timestampMillis()[first];
-        stream.send(part.build()).whenComplete((response, lost) -> {
+        ProduceRequest request = asRecords.get();
+        long firstTimestamp = request.getRecords(0).getTimestampMs();
+        stream.send(request).whenComplete((response, lost) -> {
             if (lost != null) answer.completeExceptionally(lost);
             else answer.complete(result(response, firstTimestamp));
         });

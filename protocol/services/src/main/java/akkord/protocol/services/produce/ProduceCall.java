@@ -6,7 +6,6 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.domain.ErrorCode;
-import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.BatchesPart;
@@ -23,13 +22,11 @@ import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.payload.PayloadContext;
 import akkord.protocol.services.payload.SchemaEnforcer;
-import akkord.protocol.services.topic.TopicCreation;
 import akkord.protocol.services.transaction.RetriedAppends;
 import akkord.protocol.services.transaction.TransactionPosition;
 import akkord.protocol.services.transaction.TransactionsSettings;
@@ -39,6 +36,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -59,7 +57,7 @@ public final class ProduceCall {
     private static final Duration IMAGE_WITHIN = Duration.ofSeconds(5);
 
     private final ProduceSettings settings;
-    private final TopicCreation creation;
+    private final ProduceContext context;
     private final TopicConfigs configs;
     private final LocalLeaders led;
     private final RemoteProduce elsewhere;
@@ -70,12 +68,11 @@ public final class ProduceCall {
     private final ProducerIds ids;
     private final Routers routers;
     private final Supplier<PayloadContext> payloads;
-    private final KeylessTurns turns = new KeylessTurns();
     private final SharedProducer shared = new SharedProducer(this::producer);
 
     public ProduceCall(ActorSystem<?> system, ProduceContext context) {
         this.settings = context.settings();
-        this.creation = context.creation();
+        this.context = context;
         this.configs = context.configs();
         this.led = context.leaders();
         this.routers = new Routers(partition -> led.find(partition) != null);
@@ -156,14 +153,28 @@ public final class ProduceCall {
      * an older release cannot accept forwarded sequence numbers.
      */
     CompletionStage<@Nullable StreamProducer> producer() {
-        CompletableFuture<@Nullable StreamProducer> producer = ids.next()
-                .<@Nullable StreamProducer>thenApply(
-                        id -> FeatureLevel.allKnow(metadata.image().nodes().values(), Feature.TRANSACTIONS)
-                                ? new StreamProducer(id, transactions.retryAfter())
-                                : null)
-                .toCompletableFuture();
-        return producer.completeOnTimeout(null, ID_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> null);
+        return spareProducerId()
+                .<@Nullable StreamProducer>thenApply(id -> id.isPresent() && allTakeSequenceNumbers()
+                        ? new StreamProducer(id.get(), transactions.retryAfter())
+                        : null);
+    }
+
+    /** An unused producer id, unless none is available now. Never fails. */
+    CompletionStage<Optional<Long>> spareProducerId() {
+        return ids.next()
+                .thenApply(Optional::of)
+                .toCompletableFuture()
+                .completeOnTimeout(Optional.empty(), ID_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    /** Whether every node accepts forwarded batches with their sequence numbers. */
+    boolean allTakeSequenceNumbers() {
+        return FeatureLevel.allKnow(metadata.image().nodes().values(), Feature.TRANSACTIONS);
+    }
+
+    ToIntFunction<NewRecord> router(TopicImage topic) {
+        return routers.of(topic);
     }
 
     /**
@@ -190,9 +201,8 @@ public final class ProduceCall {
 
     /** A transaction spreads records by the metadata that it began with, so an older image must catch up first. */
     private CompletionStage<TopicImage> topic(ProduceRequest request) {
-        String name = request.getTopic();
         Supplier<CompletionStage<TopicImage>> topic =
-                () -> request.getExistingTopic() ? creation.existing(name) : creation.existingOrNew(name);
+                () -> context.topic(request.getTopic(), request.getExistingTopic());
         if (!request.hasTransaction()) return topic.get();
         long version = TransactionPosition.of(request.getTransaction()).imageVersion();
         if (metadata.image().version() >= version) return topic.get();
@@ -219,7 +229,7 @@ public final class ProduceCall {
         return acks;
     }
 
-    private static Acks acks(akkord.protocol.grpc.v1.Acks requested, int value) {
+    static Acks acks(akkord.protocol.grpc.v1.Acks requested, int value) {
         return switch (requested) {
             case ACKS_ALL -> Acks.ALL;
             case ACKS_LEADER -> Acks.LEADER;
@@ -231,7 +241,7 @@ public final class ProduceCall {
     }
 
     /** Protobuf's uint32 comes as an int: what is above 2^31 would be negative. */
-    private static long timeoutMillis(int requested) {
+    static long timeoutMillis(int requested) {
         return requested == 0 ? TIMEOUT_MILLIS_DEFAULT : Integer.toUnsignedLong(requested);
     }
 
@@ -249,17 +259,16 @@ public final class ProduceCall {
         Map<Integer, CompletableFuture<AppendResult>> results = new LinkedHashMap<>();
         plan.batches().forEach((number, batches) -> {
             TopicPartition partition = new TopicPartition(topic.name(), number);
-            Supplier<CompletableFuture<AppendResult>> write = () -> {
-                NodeImage leader = request.getOnlyHere() ? null : led.elsewhere(partition);
-                return leader == null
-                        ? send(
-                                partition,
-                                batches,
-                                acks,
-                                deadlineMillis,
-                                request.getTransaction().getTransactionalId())
-                        : elsewhere.produce(leader, request, plan, number, atMost);
-            };
+            BatchesPart head = BatchesPart.newBuilder()
+                    .setTopic(topic.name())
+                    .setPartition(number)
+                    .setAcks(request.getAcks())
+                    .setTimeoutMs(request.getTimeoutMs())
+                    .setTransactionalId(request.getTransaction().getTransactionalId())
+                    .build();
+            Supplier<ProduceRequest> asRecords = position == null ? () -> plan.partOf(request, number) : null;
+            Supplier<CompletableFuture<AppendResult>> write =
+                    () -> attempt(head, batches, request.getOnlyHere(), asRecords, deadlineMillis);
             CompletableFuture<AppendResult> result;
             if (acks != Acks.ALL || request.getOnlyHere()) result = write.get();
             else if (position != null) result = call.appends().append(partition, deadlineMillis, write);
@@ -271,36 +280,36 @@ public final class ProduceCall {
                 .thenApplyAsync(all -> new ProduceAnswer(request, plan, acks, results, behind).response(), answering);
     }
 
-    /** Appends batches that another node has forwarded. Only the partition validates them. */
-    CompletableFuture<AppendResult> append(BatchesPart head, ByteBuffer batches) {
-        Acks acks = acks(head.getAcks(), head.getAcksValue());
-        long deadlineMillis = SteadyTime.millis() + timeoutMillis(head.getTimeoutMs());
-        TopicPartition partition = new TopicPartition(head.getTopic(), head.getPartition());
-        return send(partition, batches, acks, deadlineMillis, head.getTransactionalId());
+    /** Sends batches once, to their partition on this node or to its leader. See {@link ForwardedBatches} for the parameters. */
+    CompletableFuture<AppendResult> attempt(
+            BatchesPart head,
+            ByteBuffer batches,
+            boolean onlyHere,
+            @Nullable Supplier<ProduceRequest> asRecords,
+            long deadlineMillis) {
+        NodeImage leader = onlyHere ? null : led.elsewhere(new TopicPartition(head.getTopic(), head.getPartition()));
+        if (leader == null) return send(head, batches, deadlineMillis);
+        Duration atMost = settings.answerSlack().plusMillis(timeoutMillis(head.getTimeoutMs()));
+        return elsewhere.produce(leader, head, batches, asRecords, atMost);
     }
 
-    /** @param transactionalId empty: not in a transaction */
-    private CompletableFuture<AppendResult> send(
-            TopicPartition partition, ByteBuffer batches, Acks acks, long deadlineMillis, String transactionalId) {
+    /** Appends batches that another node has forwarded. Only the partition validates them. */
+    CompletableFuture<AppendResult> append(BatchesPart head, ByteBuffer batches) {
+        return send(head, batches, SteadyTime.millis() + timeoutMillis(head.getTimeoutMs()));
+    }
+
+    private CompletableFuture<AppendResult> send(BatchesPart head, ByteBuffer batches, long deadlineMillis) {
+        Acks acks = acks(head.getAcks(), head.getAcksValue());
         LocalPartition local;
         try {
-            local = led.partition(partition);
+            local = led.partition(new TopicPartition(head.getTopic(), head.getPartition()));
         } catch (RefusedException refused) {
             return CompletableFuture.completedFuture(new AppendResult.NotAppended(refused.refusal()));
         }
         if (RecordBatch.producerId(batches, batches.position()) >= 0)
-            return numbered.append(local, batches, transactionalId, deadlineMillis);
+            return numbered.append(local, batches, head.getTransactionalId(), deadlineMillis);
         CompletableFuture<AppendResult> result = new CompletableFuture<>();
         local.actor().tell(new PartitionCommand.Append(BatchBytes.of(batches), acks, deadlineMillis, result::complete));
         return result;
-    }
-
-    /** The answer in a stream to a request that failed as a whole. */
-    static ProduceResponse refused(ProduceRequest request, Throwable failure) {
-        Refusal refusal = GrpcStatuses.refusal(failure);
-        return ProduceResponse.newBuilder()
-                .setCorrelationId(request.getCorrelationId())
-                .setError(GrpcStatuses.failure(refusal))
-                .build();
     }
 }

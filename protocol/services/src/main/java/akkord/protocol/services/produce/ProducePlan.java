@@ -2,10 +2,12 @@ package akkord.protocol.services.produce;
 
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
+import akkord.protocol.codec.PlainBatchBuilder;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.Compression;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -15,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
             ProduceRequest request, ToIntFunction<NewRecord> router, TopicSettings settings, long nowMillis) {
         int[] partitionOf = new int[request.getRecordsCount()];
         long[] timestamps = new long[partitionOf.length];
-        BatchCompression codec = codec(request, settings);
+        BatchCompression codec = codec(request.getCompression(), request.getCompressionValue(), settings);
         Map<Integer, Batches> byPartition = new LinkedHashMap<>();
         for (int i = 0; i < partitionOf.length; i++) {
             NewRecord record = request.getRecords(i);
@@ -54,17 +55,26 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
         return new ProducePlan(partitionOf, timestamps, built);
     }
 
-    /** The batches for a partition, which must have records. */
-    ByteBuffer batchesOf(int partition) {
-        return Objects.requireNonNull(batches.get(partition), "records go there")
-                .slice();
+    /** The part of {@code request} for one partition, with the timestamps of this plan, as a request to its leader. */
+    ProduceRequest partOf(ProduceRequest request, int partition) {
+        ProduceRequest.Builder part = ProduceRequest.newBuilder()
+                .setTopic(request.getTopic())
+                .setPartition(partition)
+                .setAcks(request.getAcks())
+                .setCompression(request.getCompression())
+                .setTimeoutMs(request.getTimeoutMs())
+                .setOnlyHere(true);
+        for (int i = 0; i < partitionOf.length; i++)
+            if (partitionOf[i] == partition)
+                part.addRecords(request.getRecords(i).toBuilder().setTimestampMs(timestampMillis[i]));
+        return part.build();
     }
 
     /** The topic's codec if it prescribes one, otherwise the request's. */
-    private static BatchCompression codec(ProduceRequest request, TopicSettings settings) {
+    static BatchCompression codec(Compression requested, int value, TopicSettings settings) {
         return switch (settings.compressionType()) {
             case PRODUCER ->
-                switch (request.getCompression()) {
+                switch (requested) {
                     case COMPRESSION_NONE -> BatchCompression.NONE;
                     case COMPRESSION_GZIP -> BatchCompression.GZIP;
                     case COMPRESSION_SNAPPY -> BatchCompression.SNAPPY;
@@ -73,8 +83,7 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
                     case UNRECOGNIZED ->
                         throw new RefusedException(
                                 ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-                                "there is no compression " + request.getCompressionValue()
-                                        + ": 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd");
+                                "there is no compression " + value + ": 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd");
                 };
             case UNCOMPRESSED -> BatchCompression.NONE;
             case GZIP -> BatchCompression.GZIP;
@@ -101,7 +110,7 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
             @Nullable ByteString key = record.hasKey() ? record.getKey() : null;
             @Nullable ByteString value = record.hasValue() ? record.getValue() : null;
             List<RecordHeader> headers = headers(record);
-            long size = BatchBuilder.sizeInBytesMax(key, value, headers);
+            long size = PlainBatchBuilder.sizeInBytesMax(key, value, headers);
             if (open.records() > 0 && open.sizeInBytes() + size > bytesMax) {
                 full.add(open.build());
                 open = new BatchBuilder(codec, Math.min(bytesMax, FIRST_BATCH_BYTES_MAX));

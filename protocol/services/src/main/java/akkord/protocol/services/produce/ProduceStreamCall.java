@@ -2,13 +2,11 @@ package akkord.protocol.services.produce;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
-import akkord.protocol.grpc.v1.Failure;
-import akkord.protocol.grpc.v1.ProduceRequest;
-import akkord.protocol.grpc.v1.ProduceResponse;
-import akkord.protocol.services.transaction.WritingCall;
+import akkord.protocol.services.common.GrpcStatuses;
+import com.google.protobuf.MessageLite;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * Writes a stream of requests, several at once: each is sent to its partitions before the next, and answers leave
@@ -17,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceStreamCall {
 
-    private final ProduceCall produce;
     private final InFlightBytes inFlight;
     private final int inFlightMax;
 
-    ProduceStreamCall(ProduceCall produce, InFlightBytes inFlight, int inFlightMax) {
-        this.produce = produce;
+    ProduceStreamCall(InFlightBytes inFlight, int inFlightMax) {
         this.inFlight = inFlight;
         this.inFlightMax = inFlightMax;
     }
 
-    Source<ProduceResponse, NotUsed> produceStream(Source<ProduceRequest, NotUsed> requests) {
+    /** @param writes creates the state of the stream when that starts */
+    <Q extends MessageLite, R> Source<R, NotUsed> produceStream(
+            Source<Q, NotUsed> requests, Supplier<StreamWrites<Q, R>> writes) {
         return Source.fromMaterializer((materializer, attributes) -> {
-                    OneStream stream = new OneStream();
+                    OneStream<Q, R> stream = new OneStream<>(writes.get());
                     return requests.mapAsync(1, stream::admit)
                             .mapAsync(inFlightMax, stream::produce)
                             .watchTermination((ignored, ended) -> {
@@ -41,29 +39,31 @@ final class ProduceStreamCall {
     }
 
     /** A request and its memory reservation, which may have failed. */
-    private record AdmittedRequest(ProduceRequest request, CompletionStage<Void> turn) {}
+    private record AdmittedRequest<Q>(Q request, CompletionStage<Void> turn) {}
 
     /** Called by the stream, one request at a time, except for {@link #ended}. */
-    private final class OneStream {
+    private final class OneStream<Q extends MessageLite, R> {
 
         private final InFlightBytes.Share share = inFlight.share();
-        private final WritingCall writing = produce.begin();
-
-        private final CompletionStage<@Nullable StreamProducer> producer = produce.producer();
+        private final StreamWrites<Q, R> writes;
 
         /** Completes when the request before has been sent to its partitions, or refused. */
-        private CompletionStage<?> sent = producer;
+        private CompletionStage<?> sent = CompletableFuture.completedFuture(null);
 
         /** Bytes admitted but not yet passed to {@link #produce}; released if the stream ends in between. */
         private long unused;
 
         private boolean over;
 
-        CompletionStage<AdmittedRequest> admit(ProduceRequest request) {
+        OneStream(StreamWrites<Q, R> writes) {
+            this.writes = writes;
+        }
+
+        CompletionStage<AdmittedRequest<Q>> admit(Q request) {
             CompletionStage<Void> turn = share.take(request.getSerializedSize());
             return turn.handle((taken, refused) -> {
                 if (refused == null) admitted(request.getSerializedSize());
-                return new AdmittedRequest(request, turn);
+                return new AdmittedRequest<>(request, turn);
             });
         }
 
@@ -84,33 +84,22 @@ final class ProduceStreamCall {
             unused = 0;
         }
 
-        CompletionStage<ProduceResponse> produce(AdmittedRequest admitted) {
-            ProduceRequest request = admitted.request;
-            CompletionStage<CompletionStage<ProduceResponse>> started = sent.thenCombine(
-                            admitted.turn, (before, turn) -> request)
-                    .thenCompose(next -> producer.thenCompose(own -> produce.start(next, writing, own)))
+        CompletionStage<R> produce(AdmittedRequest<Q> admitted) {
+            Q request = admitted.request;
+            CompletionStage<CompletionStage<R>> started = sent.thenCombine(admitted.turn, (before, turn) -> request)
+                    .thenCompose(writes::start)
                     .exceptionally(failure -> CompletableFuture.completedFuture(refused(request, failure)));
             sent = started;
-            CompletionStage<ProduceResponse> answer = started.thenCompose(response -> response)
-                    .exceptionally(failure -> ProduceCall.refused(request, failure))
-                    .whenComplete((response, impossible) -> {
-                        if (response.hasError()) note(request, response.getError());
-                    });
+            CompletionStage<R> answer =
+                    started.thenCompose(response -> response).exceptionally(failure -> refused(request, failure));
             if (admitted.turn.toCompletableFuture().isCompletedExceptionally()) return answer;
             int bytes = request.getSerializedSize();
             if (!used(bytes)) return answer;
             return answer.whenComplete((response, failure) -> share.giveBack(bytes));
         }
 
-        /** Records the refusal before the next request is processed. */
-        private ProduceResponse refused(ProduceRequest request, Throwable failure) {
-            ProduceResponse response = ProduceCall.refused(request, failure);
-            note(request, response.getError());
-            return response;
-        }
-
-        private void note(ProduceRequest request, Failure refusal) {
-            if (request.hasTransaction()) writing.positions().refused(request.getTransaction(), refusal);
+        private R refused(Q request, Throwable failure) {
+            return writes.refused(request, GrpcStatuses.failure(GrpcStatuses.refusal(failure)));
         }
     }
 }

@@ -5,7 +5,9 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Producer;
+import com.google.protobuf.MessageLite;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The gRPC service {@code Producer}. Single requests and streams share one limit on in-flight bytes. */
 public final class ProducerService implements Producer {
@@ -17,7 +19,7 @@ public final class ProducerService implements Producer {
     public ProducerService(ProduceCall produce, ProduceSettings settings) {
         this.produce = produce;
         this.inFlight = new InFlightBytes(settings.inFlightBytesMax(), settings.waitingMax());
-        this.stream = new ProduceStreamCall(produce, inFlight, settings.inFlightMax());
+        this.stream = new ProduceStreamCall(inFlight, settings.inFlightMax());
     }
 
     @Override
@@ -29,6 +31,12 @@ public final class ProducerService implements Producer {
 
     @Override
     public Source<ProduceResponse, NotUsed> produceStream(Source<ProduceRequest, NotUsed> in) {
-        return stream.produceStream(in);
+        return stream.produceStream(in, () -> new RecordWrites(produce));
+    }
+
+    /** Writes a stream of another service within the same limits. */
+    <Q extends MessageLite, R> Source<R, NotUsed> produceStream(
+            Source<Q, NotUsed> in, Supplier<StreamWrites<Q, R>> writes) {
+        return stream.produceStream(in, writes);
     }
 }

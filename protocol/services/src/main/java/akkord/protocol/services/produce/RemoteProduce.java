@@ -3,6 +3,7 @@ package akkord.protocol.services.produce;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.BatchesPart;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.partition.AppendResult;
@@ -10,12 +11,15 @@ import akkord.protocol.partition.AppendResult.NotAppended;
 import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards writes to the nodes that lead their partitions, over one link for each node, which keeps the order of
@@ -41,10 +45,17 @@ final class RemoteProduce {
         this.partBytesMax = Math.min(PART_BYTES_MAX, Math.max(1, settings.messageBytesMax() / 2));
     }
 
-    /** The part of {@code request} that goes to {@code partition}, led by {@code leader}. Never fails. Ends with LEADER_NOT_AVAILABLE when that node is replaced as the leader before it answers. */
+    /**
+     * Forwards one partition's batches; see {@link ForwardedBatches} for the parameters. Never fails. Ends with LEADER_NOT_AVAILABLE
+     * when {@code leader} is replaced before it answers.
+     */
     CompletableFuture<AppendResult> produce(
-            NodeImage leader, ProduceRequest request, ProducePlan plan, int partition, Duration atMost) {
-        ForwardedBatches passed = new ForwardedBatches(request, plan, partition, partBytesMax);
+            NodeImage leader,
+            BatchesPart head,
+            ByteBuffer batches,
+            @Nullable Supplier<ProduceRequest> asRecords,
+            Duration atMost) {
+        ForwardedBatches passed = new ForwardedBatches(head, batches, asRecords, partBytesMax);
         // Later than the client's timeout; this only frees the request's slot.
         long millis = atMost.plus(slack).toMillis();
         CompletableFuture<AppendResult> answer = passed.answer().orTimeout(millis, TimeUnit.MILLISECONDS);

@@ -1,5 +1,5 @@
 /**
- * The gRPC services {@code Producer} and {@code Peers}: records become batches, which go to the partitions of this node
+ * The gRPC services {@code Producer}, {@code Batches} and {@code Peers}: records become batches, which go to the partitions of this node
  * or on to their leaders. Knows {@code topic}, for topics made on first use, and {@code transaction}, for the place of
  * a request in its transaction.
  */

@@ -60,6 +60,8 @@ public final class MethodRights {
     private static final Map<String, MethodRow> ROWS = table(
             row("Producer/Produce").restricts(RequestChecks::produce).counts(PRODUCER_BYTE_RATE),
             row("Producer/ProduceStream").restricts(RequestChecks::produce).counts(PRODUCER_BYTE_RATE),
+            row("Batches/Locate").restricts(RequestChecks::locate),
+            row("Batches/Produce").restricts(RequestChecks::produceBatches).counts(PRODUCER_BYTE_RATE),
             row("Peers/Append").openTo(Audience.NODES).counts(PRODUCER_BYTE_RATE),
             // reading
             row("Relay/Read").openTo(Audience.NODES).counts(CONSUMER_BYTE_RATE),
@@ -67,6 +69,9 @@ public final class MethodRights {
                     .needsEach(READ, TOPIC, FetchRequest::getPartitionsList, PartitionFetch::getTopic)
                     .counts(CONSUMER_BYTE_RATE),
             row("Fetch/FetchStream")
+                    .needsEach(READ, TOPIC, FetchRequest::getPartitionsList, PartitionFetch::getTopic)
+                    .counts(CONSUMER_BYTE_RATE),
+            row("Batches/Fetch")
                     .needsEach(READ, TOPIC, FetchRequest::getPartitionsList, PartitionFetch::getTopic)
                     .counts(CONSUMER_BYTE_RATE),
             row("Query/Query")

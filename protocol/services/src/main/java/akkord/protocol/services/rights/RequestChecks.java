@@ -7,7 +7,9 @@ import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
+import akkord.protocol.grpc.v1.LocateTopicRequest;
 import akkord.protocol.grpc.v1.Position;
+import akkord.protocol.grpc.v1.ProduceBatchesRequest;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.queue.QueueConfig;
@@ -31,10 +33,28 @@ final class RequestChecks {
             rights.require(
                     Operation.WRITE,
                     Resource.transactionalId(request.getTransaction().getTransactionalId()));
-        Resource topic = Resource.topic(request.getTopic());
+        return requireWrite(rights, request.getTopic())
+                ? request
+                : request.toBuilder().setExistingTopic(true).build();
+    }
+
+    static ProduceBatchesRequest produceBatches(Rights rights, ProduceBatchesRequest request) {
+        return requireWrite(rights, request.getTopic())
+                ? request
+                : request.toBuilder().setExistingTopic(true).build();
+    }
+
+    static LocateTopicRequest locate(Rights rights, LocateTopicRequest request) {
+        return requireWrite(rights, request.getTopic())
+                ? request
+                : request.toBuilder().setExistingTopic(true).build();
+    }
+
+    /** @return whether the caller may also create the topic */
+    private static boolean requireWrite(Rights rights, String name) {
+        Resource topic = Resource.topic(name);
         rights.require(Operation.WRITE, topic);
-        boolean mayCreate = rights.allows(Operation.CREATE, topic) || rights.allows(Operation.CREATE, Resource.CLUSTER);
-        return mayCreate ? request : request.toBuilder().setExistingTopic(true).build();
+        return rights.allows(Operation.CREATE, topic) || rights.allows(Operation.CREATE, Resource.CLUSTER);
     }
 
     static void consume(Rights rights, ConsumeRequest request) {

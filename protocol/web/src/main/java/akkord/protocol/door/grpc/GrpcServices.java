@@ -6,6 +6,8 @@ import akkord.protocol.grpc.v1.Backups;
 import akkord.protocol.grpc.v1.BackupsHandlerFactory;
 import akkord.protocol.grpc.v1.Balance;
 import akkord.protocol.grpc.v1.BalanceHandlerFactory;
+import akkord.protocol.grpc.v1.Batches;
+import akkord.protocol.grpc.v1.BatchesHandlerFactory;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.ClusterHandlerFactory;
 import akkord.protocol.grpc.v1.Consumer;
@@ -55,6 +57,7 @@ final class GrpcServices {
     static final List<ServiceRow<?>> PUBLIC = List.of(
             new ServiceRow<>(Producer.description, Producer.class, ProducerHandlerFactory::create),
             new ServiceRow<>(Fetch.description, Fetch.class, FetchHandlerFactory::create),
+            new ServiceRow<>(Batches.description, Batches.class, BatchesHandlerFactory::create),
             new ServiceRow<>(Query.description, Query.class, QueryHandlerFactory::create),
             new ServiceRow<>(Payloads.description, Payloads.class, PayloadsHandlerFactory::create),
             new ServiceRow<>(Sql.description, Sql.class, SqlHandlerFactory::create),

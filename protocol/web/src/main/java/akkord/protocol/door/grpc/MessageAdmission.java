@@ -6,11 +6,15 @@ import akka.NotUsed;
 import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
 import akkord.protocol.door.grpc.port.Exchange;
-import akkord.protocol.grpc.v1.Producer;
+import akkord.protocol.grpc.v1.LocateTopicRequest;
+import akkord.protocol.grpc.v1.ProduceBatchesRequest;
+import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.memory.MemoryAccount;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.grpc.Status;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,9 @@ final class MessageAdmission {
 
     /** The fixed cost of a call includes a request of this weight. */
     private static final long INCLUDED_BYTES = 8 << 10;
+
+    private static final Set<Descriptor> PRODUCE_REQUESTS = Set.of(
+            ProduceRequest.getDescriptor(), ProduceBatchesRequest.getDescriptor(), LocateTopicRequest.getDescriptor());
 
     private final Exchange exchange;
     private final @Nullable MethodDescriptor method;
@@ -39,7 +46,7 @@ final class MessageAdmission {
         this.exchange = exchange;
         this.method = method;
         elementsMax = budgetBytes / MessageWeight.ELEMENT_BYTES;
-        isProduce = method != null && method.getService().getFullName().equals(Producer.name);
+        isProduce = method != null && PRODUCE_REQUESTS.contains(method.getInputType());
         if (method != null && isProduce && method.isClientStreaming()) exchange.onResponseMessage(this::answered);
     }
 

@@ -163,6 +163,7 @@ class EveryMethodTest {
         Set<String> echoes = Set.of(
                 "Fetch/Fetch",
                 "Fetch/FetchStream",
+                "Batches/Fetch",
                 "Query/Query",
                 "Relay/Read",
                 "Consumer/Consume",

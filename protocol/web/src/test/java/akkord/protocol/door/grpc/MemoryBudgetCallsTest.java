@@ -6,6 +6,8 @@ import akkord.protocol.door.grpc.RunningDoor.Stream;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.grpc.v1.ProduceBatchesRequest;
+import akkord.protocol.grpc.v1.ProduceBatchesResponse;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.memory.MemoryAccount;
@@ -104,6 +106,28 @@ class MemoryBudgetCallsTest {
 
         for (var stream : streams)
             for (int i = 0; i < 10; i++) assertThat(stream.next().hasError()).isFalse();
+    }
+
+    @Test
+    void batchesWaitWhileTheBudgetIsUsedUp() throws Exception {
+        door.call(PRODUCE, DoorCalls.one("batched", "first"), PRODUCED);
+        ProduceBatchesRequest request = BatchRequests.request("batched", 0, BatchRequests.batch("v".repeat(300_000)))
+                .build();
+        Stream<ProduceBatchesRequest, ProduceBatchesResponse> stream;
+        try (MemoryAccount others = budget.open(Pool.IN_FLIGHT)) {
+            others.add(BUDGET_BYTES / 8 * 7);
+            stream = start(
+                    channel(1 << 20),
+                    BatchRequests.PRODUCE,
+                    request,
+                    ProduceBatchesResponse.getDefaultInstance(),
+                    CallOptions.DEFAULT);
+            DoorCalls.await(() -> budget.usage().stream().anyMatch(use -> use.waiting() > 0));
+
+            assertThat(door.node.partition("batched", 0).batchCount()).isEqualTo(1);
+        }
+
+        assertThat(stream.next().getResults(0).getBaseOffset()).isOne();
     }
 
     @Test

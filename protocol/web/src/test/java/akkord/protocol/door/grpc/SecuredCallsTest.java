@@ -7,9 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.door.grpc.SecuredDoor.Client;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTopicResponse;
+import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
+import akkord.protocol.grpc.v1.LocateTopicRequest;
+import akkord.protocol.grpc.v1.ProduceBatchesRequest;
+import akkord.protocol.grpc.v1.ProduceBatchesResponse;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.grpc.v1.TopicLayout;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.security.Resource;
@@ -222,6 +227,38 @@ class SecuredCallsTest {
         assertThat(stream.next().getPartitions(0).getRecordsCount())
                 .as("read only now")
                 .isEqualTo(2);
+    }
+
+    @Test
+    void batchCallsCreateNoTopicWithoutThatRightAndCountAgainstQuotas() throws Exception {
+        Client batcher = owner("batcher");
+        door.allow("batcher", Operation.WRITE, Resource.topic("unmade"));
+        LocateTopicRequest locate =
+                LocateTopicRequest.newBuilder().setTopic("unmade").build();
+        assertRefused(
+                () -> batcher.call(BatchRequests.LOCATE, locate, TopicLayout.getDefaultInstance()),
+                Code.NOT_FOUND,
+                "unmade");
+        ProduceBatchesRequest.Builder request = BatchRequests.request("unmade", 0, BatchRequests.batch(KILOBYTE));
+        ProduceBatchesResponse produced = ProduceBatchesResponse.getDefaultInstance();
+        assertThat(batcher.call(BatchRequests.PRODUCE, request.build(), produced)
+                        .getError()
+                        .getCode())
+                .isEqualTo(Code.NOT_FOUND.value());
+
+        door.limit("batcher", Map.of(QuotaKind.PRODUCER_BYTE_RATE, 1.0, QuotaKind.CONSUMER_BYTE_RATE, 1.0));
+        var writing =
+                batcher.open(BatchRequests.PRODUCE, request.setTopic("batcher").build(), produced);
+        writing.next();
+        assertRefused(() -> batcher.produce(one("batcher", "single")), Code.RESOURCE_EXHAUSTED, "producer_byte_rate");
+        var reading = batcher.open(
+                BatchRequests.FETCH,
+                DoorCalls.from("batcher", 0, DoorCalls.earliest()),
+                FetchResponse.getDefaultInstance());
+        reading.halfClose().next();
+        assertRefused(() -> batcher.fetch("batcher", 0), Code.RESOURCE_EXHAUSTED, "consumer_byte_rate");
+        writing.cancel();
+        reading.cancel();
     }
 
     @Test
