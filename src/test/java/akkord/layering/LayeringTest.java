@@ -320,12 +320,14 @@ class LayeringTest {
     @Test
     void theClientKnowsOnlyWhatItsJarHas() {
         String pem = "akkord.protocol.security.pem";
-        String textFile = "akkord.protocol.config.TextFile";
+        String single =
+                "akkord\\.protocol\\.(config\\.TextFile|batch\\.RecordBatch|codec\\.(PlainBatchBuilder|RecordParser"
+                        + "|RecordHeader|Varint|PartitionHash|DamagedBatchException|BatchTooLargeException))";
         classes()
                 .that()
                 .resideInAnyPackage("akkord.client", "akkord.sharding.client", pem)
                 .or()
-                .haveFullyQualifiedName(textFile)
+                .haveNameMatching(single)
                 .should()
                 .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
                                 "akkord.client",
@@ -337,7 +339,7 @@ class LayeringTest {
                                 "org.jspecify..",
                                 "java..",
                                 "javax..")
-                        .or(HasName.Predicates.name(textFile)))
+                        .or(HasName.Predicates.nameMatching(single)))
                 .check(OURS);
     }
 

@@ -70,8 +70,7 @@ class JvmClientFailoverTest {
                 transaction.commit();
 
                 assertThat(Polls.valuesUntil(LAST, atomic::poll)).isEqualTo(VALUES);
-                assertThat(Polls.valuesUntil(LAST, plain::poll).stream().distinct())
-                        .isEqualTo(VALUES);
+                assertThat(Polls.valuesUntil(LAST, plain::poll)).isEqualTo(VALUES);
                 assertThat(Polls.values(1, group::poll)).containsOnly("after");
                 assertThat(Polls.values(1, queue::poll)).containsOnly("after");
 

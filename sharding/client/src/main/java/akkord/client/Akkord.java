@@ -74,7 +74,7 @@ public final class Akkord {
     }
 
     public Producer producer() throws InterruptedException {
-        return open(cluster -> new Producer(cluster, new RoundWriter(cluster, compression)));
+        return open(cluster -> new Producer(cluster, new IdempotentWriter(cluster, compression)));
     }
 
     /** Opens a transactional producer with a transaction timeout of one minute. */

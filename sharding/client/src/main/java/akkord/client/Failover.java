@@ -102,10 +102,13 @@ final class Failover implements AutoCloseable {
 
     /** Waits for the next response on a stream that has an outstanding request. */
     static <R> R awaitAnswer(AnswerStream<?, R> stream) throws InterruptedException {
-        if (!stream.awaitNext(ANSWER_WITHIN.toNanos()))
+        return awaitAnswer(stream, ANSWER_WITHIN);
+    }
+
+    static <R> R awaitAnswer(AnswerStream<?, R> stream, Duration within) throws InterruptedException {
+        if (!stream.awaitNext(within.toNanos()))
             throw new ServerRefusedException(
-                    Status.Code.DEADLINE_EXCEEDED,
-                    "The node has not answered for " + ANSWER_WITHIN.toSeconds() + " s.");
+                    Status.Code.DEADLINE_EXCEEDED, "The node has not answered for " + within.toSeconds() + " s.");
         R answer = stream.next();
         if (answer == null) throw new ServerRefusedException(Status.Code.UNAVAILABLE, "The node has ended the stream.");
         return answer;

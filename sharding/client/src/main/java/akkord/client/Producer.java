@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
  * Writes records, acknowledged by all in-sync replicas. Records that are sent while a request is in flight are batched
  * into the next one. Thread-safe.
  *
- * <p>A leader change causes no duplicates. If the producer's own node goes away, or cannot get records acknowledged in
- * time, they are resent to another node and may be stored twice; a {@link TransactionalProducer} stores them once.
+ * <p>It is an idempotent producer that writes to each partition's leader, so a retry stores no record twice. While its node is of an
+ * earlier release or has no producer id for it, it writes through that node, and a retry at another node may store records twice.
  */
 public final class Producer implements AutoCloseable {
 
     private final Failover cluster;
-    private final RoundWriter writer;
+    private final RecordWriter writer;
     private final SendBuffer buffer = new SendBuffer();
     private final AtomicReference<@Nullable RuntimeException> unreported = new AtomicReference<>();
     private final Thread sender = new Thread(this::writeUntilClosed, "akkord-producer");
 
-    Producer(Failover cluster, RoundWriter writer) {
+    Producer(Failover cluster, RecordWriter writer) {
         this.cluster = cluster;
         this.writer = writer;
         sender.setDaemon(true);
@@ -87,6 +87,7 @@ public final class Producer implements AutoCloseable {
                     Status.Code.CANCELLED, "The producer has ended before the record was acknowledged.");
             fail(round, why);
             fail(buffer.takeAll(), why);
+            writer.close();
             cluster.close();
         }
     }

@@ -63,7 +63,7 @@ public final class ProducerRecord {
         return withHeader(name, value.getBytes(UTF_8));
     }
 
-    /** Sets the timestamp. The default is the time at which the record arrives at the node. */
+    /** Sets the timestamp. The default is the time at which the record is sent, by the node's clock. */
     public ProducerRecord withTimestamp(Instant timestamp) {
         return new ProducerRecord(destination, content.toBuilder().setTimestampMs(timestamp.toEpochMilli()));
     }

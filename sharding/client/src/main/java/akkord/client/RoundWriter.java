@@ -21,10 +21,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records a round at a time: one request for each destination, all in flight together. A round ends when each of its records
- * is written or has failed, so a retry is never overtaken by later records. Used by one thread at a time.
+ * Writes a round's records through one node, which batches them: one request for each destination, all in flight together. It serves
+ * transactions, and clusters that take no batches. Outside a transaction a retry at another node may store records twice.
  */
-final class RoundWriter {
+final class RoundWriter implements RecordWriter {
 
     private static final String TOO_LARGE = "MESSAGE_TOO_LARGE";
 
@@ -56,8 +56,8 @@ final class RoundWriter {
         if (transactionFailure != null) throw transactionFailure;
     }
 
-    /** @throws ServerRefusedException the failure of the records whose futures are not yet completed */
-    void write(List<PendingRecord> round) throws InterruptedException {
+    @Override
+    public void write(List<PendingRecord> round) throws InterruptedException {
         checkTransaction();
         cluster.refreshNodes();
         Map<Destination, List<PendingRecord>> open = new LinkedHashMap<>();
@@ -144,6 +144,11 @@ final class RoundWriter {
         batch.stream().filter(isRefused).forEach(pending -> pending.acknowledgement()
                 .completeExceptionally(refusal));
         batch.removeIf(isRefused);
+    }
+
+    @Override
+    public void close() {
+        endStream();
     }
 
     private void endStream() {

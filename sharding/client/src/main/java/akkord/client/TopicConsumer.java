@@ -107,7 +107,7 @@ public final class TopicConsumer implements AutoCloseable {
         // stream
         Collections.rotate(partitions, streams++);
         return cluster.node()
-                .fetchStream(
+                .fetchBatches(
                         FetchRequest.newBuilder().addAllPartitions(partitions).build());
     }
 

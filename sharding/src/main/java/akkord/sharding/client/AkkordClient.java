@@ -116,8 +116,19 @@ public final class AkkordClient implements AutoCloseable {
      * @param listener receives every response, in request order
      */
     public ProduceStream produceStream(ProduceStream.Listener listener) {
+        return produceStream(
+                Methods.PRODUCE_STREAM, request -> new ProduceStream.Encoded<>(request, same -> same), listener);
+    }
+
+    <Q, R> ProduceStream produceStream(
+            MethodDescriptor<Q, R> method, ProduceStream.Encoding<Q, R> encoding, ProduceStream.Listener listener) {
         return new ProduceStream(
-                channel.newCall(Methods.PRODUCE_STREAM, CallOptions.DEFAULT), listener, IN_FLIGHT_BYTES_MAX, server);
+                channel.newCall(method, CallOptions.DEFAULT), encoding, listener, IN_FLIGHT_BYTES_MAX, server);
+    }
+
+    /** As {@link #fetchStream}, but the node sends stored batches where it can, and this client decodes them. */
+    public AnswerStream<FetchRequest, FetchResponse> fetchBatches(FetchRequest request) {
+        return new AnswerStream<>(new BatchFetchCall(channel), request, ANSWERS_AHEAD, server);
     }
 
     /** Opens a fetch stream at the positions in {@code request}. */

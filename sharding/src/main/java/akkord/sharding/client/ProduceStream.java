@@ -8,6 +8,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,18 +23,30 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
         void answered(ProduceRequest request, ProduceResponse response);
     }
 
-    private final ClientCall<ProduceRequest, ProduceResponse> call;
+    /** Turns a request into the message of the stream's call. */
+    @FunctionalInterface
+    interface Encoding<Q, R> {
+        Encoded<Q, R> encode(ProduceRequest request) throws InterruptedException;
+    }
+
+    /** @param decode turns the call's response to {@code message} into the listener's */
+    record Encoded<Q, R>(Q message, Function<R, ProduceResponse> decode) {}
+
+    private record Sent<R>(ProduceRequest request, Function<R, ProduceResponse> decode) {}
+
+    private final ClientCall<?, ?> call;
+    private final Exchange<?, ?> exchange;
     private final Listener listener;
     private final long inFlightBytesMax;
     private final ServerAddress server;
-    private final Deque<ProduceRequest> unanswered = new ArrayDeque<>();
     private long inFlightBytes;
     private long unansweredRecords;
     private long movedNanos;
     private @Nullable Status ended;
 
-    ProduceStream(
-            ClientCall<ProduceRequest, ProduceResponse> call,
+    <Q, R> ProduceStream(
+            ClientCall<Q, R> call,
+            Encoding<Q, R> encoding,
             Listener listener,
             long inFlightBytesMax,
             ServerAddress server) {
@@ -41,21 +54,16 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
         this.listener = listener;
         this.inFlightBytesMax = inFlightBytesMax;
         this.server = server;
-        call.start(new Answers(), new Metadata());
+        Exchange<Q, R> typed = new Exchange<>(call, encoding);
+        this.exchange = typed;
+        call.start(typed, new Metadata());
         call.request(Integer.MAX_VALUE);
     }
 
     /** Blocks while too many bytes are in flight or the connection is not ready. */
     @Override
     public void send(ProduceRequest request) throws InterruptedException {
-        synchronized (this) {
-            while (ended == null && (inFlightBytes >= inFlightBytesMax || !call.isReady())) wait();
-            if (ended != null) throw endedEarly(ended);
-            unanswered.add(request);
-            inFlightBytes += request.getSerializedSize();
-            unansweredRecords += request.getRecordsCount();
-        }
-        call.sendMessage(request);
+        exchange.send(request);
     }
 
     @Override
@@ -68,7 +76,7 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
                 if (millis <= 0) throw endedEarly(Status.DEADLINE_EXCEEDED.withDescription(atMost.toSeconds() + " s"));
                 wait(millis);
             }
-            if (!ended.isOk() || !unanswered.isEmpty()) throw endedEarly(ended);
+            if (!ended.isOk() || !exchange.unanswered.isEmpty()) throw endedEarly(ended);
         }
     }
 
@@ -87,18 +95,43 @@ public final class ProduceStream implements RequestStream, AutoCloseable {
         return new ServerRefusedException(Status.Code.UNAVAILABLE, server + " ended the stream before it answered.");
     }
 
-    private final class Answers extends ClientCall.Listener<ProduceResponse> {
-        @Override
-        public void onMessage(ProduceResponse response) {
-            ProduceRequest request;
+    /** The part of the stream that knows its call's message types. */
+    private final class Exchange<Q, R> extends ClientCall.Listener<R> {
+
+        private final ClientCall<Q, R> typedCall;
+        private final Encoding<Q, R> encoding;
+        private final Deque<Sent<R>> unanswered = new ArrayDeque<>();
+
+        Exchange(ClientCall<Q, R> typedCall, Encoding<Q, R> encoding) {
+            this.typedCall = typedCall;
+            this.encoding = encoding;
+        }
+
+        void send(ProduceRequest request) throws InterruptedException {
+            Encoded<Q, R> encoded = encoding.encode(request);
             synchronized (ProduceStream.this) {
-                request = unanswered.poll();
-                if (request == null) {
+                while (ended == null && (inFlightBytes >= inFlightBytesMax || !call.isReady()))
+                    ProduceStream.this.wait();
+                if (ended != null) throw endedEarly(ended);
+                unanswered.add(new Sent<>(request, encoded.decode()));
+                inFlightBytes += request.getSerializedSize();
+                unansweredRecords += request.getRecordsCount();
+            }
+            typedCall.sendMessage(encoded.message());
+        }
+
+        @Override
+        public void onMessage(R response) {
+            Sent<R> sent;
+            synchronized (ProduceStream.this) {
+                sent = unanswered.poll();
+                if (sent == null) {
                     call.cancel("a response without a request", null);
                     return;
                 }
             }
-            listener.answered(request, response);
+            ProduceRequest request = sent.request();
+            listener.answered(request, sent.decode().apply(response));
             // Count the request as done only after the listener ran, so that a thread in finish() sees every response
             // delivered.
             synchronized (ProduceStream.this) {

@@ -81,7 +81,7 @@ final class TopicReader {
             return "";
         }
         RestartReason interruption;
-        try (AnswerStream<FetchRequest, FetchResponse> answers = client.fetchStream(request)) {
+        try (AnswerStream<FetchRequest, FetchResponse> answers = client.fetchBatches(request)) {
             opened(answers);
             interruption = printer.printAll(answers);
         } catch (ServerRefusedException refused) {

@@ -16,6 +16,7 @@ import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.ProgressLine;
 import akkord.sharding.cli.output.Terminal;
 import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.BatchStream;
 import akkord.sharding.client.Methods;
 import akkord.sharding.client.RequestStream;
 import akkord.sharding.client.ServerRefusedException;
@@ -173,7 +174,8 @@ public final class ProduceCommand implements Callable<Integer> {
             if (transactional) {
                 produceTogether(client, inputs, parser, progress, acknowledgements);
             } else {
-                ProduceRun run = run(client.produceStream(acknowledgements), inputs, progress, acknowledgements);
+                ProduceRun run =
+                        run(new BatchStream(client, topic, acknowledgements), inputs, progress, acknowledgements);
                 try (InterruptHook interrupt = InterruptHook.runs(() -> interrupted(run, progress, acknowledgements))) {
                     produce(client, run, inputs, parser);
                 } finally {
