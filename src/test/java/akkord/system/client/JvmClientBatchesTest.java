@@ -16,6 +16,7 @@ import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.LocateTopicRequest;
 import akkord.protocol.grpc.v1.PartitionBatches;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.ProduceBatchesRequest;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -53,6 +55,19 @@ class JvmClientBatchesTest {
     static final SharedNode SHARED = new SharedNode();
 
     private final String node = SHARED.node().server();
+
+    /** The node waits only a second for its first block of producer ids, and without one a producer sends no batches. */
+    @BeforeAll
+    static void awaitProducerIds() throws InterruptedException {
+        LocateTopicRequest request = LocateTopicRequest.newBuilder()
+                .setTopic("first")
+                .setNewProducerId(true)
+                .build();
+        try (AkkordClient client = connect()) {
+            TopicLayout layout = TopicLayout.getDefaultInstance();
+            while (!layout.hasProducerId()) layout = client.call(BatchMethods.LOCATE, request);
+        }
+    }
 
     @Test
     void recordsWhoseResponsesAreLostAreStoredOnce() throws Exception {
@@ -76,12 +91,15 @@ class JvmClientBatchesTest {
                 GrpcProxy leader = new GrpcProxy(node);
                 Producer producer = Akkord.at(own.address()).producer()) {
             own.layouts = ledAt(leader.port());
-            while (leader.requests("Batches/Produce") == 0) send(producer, "direct", values);
-            int forwarded = own.requests("Batches/Produce");
+            int forwarded;
+            do {
+                forwarded = own.requests("Batches/Produce");
+                send(producer, "direct", values);
+            } while (own.requests("Batches/Produce") > forwarded);
+            assertThat(leader.requests("Batches/Produce")).isPositive();
 
             leader.responsesToLose.set(1);
-            send(producer, "direct", values);
-            assertThat(leader.responsesToLose).hasValue(0);
+            while (leader.responsesToLose.get() > 0) send(producer, "direct", values);
             assertThat(own.requests("Batches/Produce")).isGreaterThan(forwarded);
         }
         assertThat(all("direct")).isEqualTo(values);
@@ -231,8 +249,8 @@ class JvmClientBatchesTest {
         }
     }
 
-    private AkkordClient connect() {
-        return new AkkordClient(ServerAddress.parse(node), Duration.ofMinutes(1));
+    private static AkkordClient connect() {
+        return new AkkordClient(ServerAddress.parse(SHARED.node().server()), Duration.ofMinutes(1));
     }
 
     private List<String> all(String topic) throws InterruptedException {

@@ -39,6 +39,8 @@ class BatchCallsTest extends DoorCalls {
     @BeforeAll
     static void giveProducerIds() {
         door.node.givesProducerIds = true;
+        // The node waits only a second for its first block of ids.
+        await(() -> locate(topic("first").setNewProducerId(true)).hasProducerId());
     }
 
     private static TopicLayout locate(LocateTopicRequest.Builder request) {
