@@ -24,15 +24,19 @@ import akka.stream.javadsl.TLS;
 import akka.stream.javadsl.TLSPlacebo;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
+import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.authentication.UnauthenticatedConnections;
+import com.google.common.primitives.Ints;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -58,9 +62,13 @@ public final class HttpPort {
 
     private static final Duration SURPLUS_TIME_MAX = Duration.ofSeconds(5);
 
+    /** {@link GatheredWrites} may take this part of the memory for connections. */
+    private static final int GATHERING_DIVISOR = 8;
+
     private final ActorSystem system;
     private final MemoryBudget memory;
     private final UnauthenticatedConnections<PortConnection> surplus = new UnauthenticatedConnections<>();
+    private final Semaphore gathering;
     private final ServerSettings server;
     private final PortSettings settings;
     private final Protection protection;
@@ -80,6 +88,9 @@ public final class HttpPort {
         this.server = server;
         this.protection = protection;
         memory = NodeMemory.of(Adapter.toTyped(system));
+        long gatheringMax =
+                memory.limits().max(Pool.HTTP_CONNECTIONS) / GATHERING_DIVISOR / GatheredWrites.HELD_BYTES_MAX;
+        gathering = new Semaphore(Ints.saturatedCast(gatheringMax));
         settings = PortSettings.from(system.settings().config());
         engines = new HttpEngines(
                 system,
@@ -151,8 +162,10 @@ public final class HttpPort {
                 new PortConnection(socket.remoteAddress(), engine, settings, memory, system.dispatcher());
         if (!connection.admit()) addSurplus(connection);
         RemoteAddress remote = RemoteAddress.create(socket.remoteAddress());
-        Flow<ByteString, ByteString, NotUsed> network =
-                Flow.fromGraph(connection.plug().<ByteString>flow()).viaMat(socket.flow(), Keep.right());
+        Flow<ByteString, ByteString, NotUsed> network = Flow.fromGraph(
+                        new GatheredWrites(() -> reserveWrites(connection)))
+                .via(connection.plug().<ByteString>flow())
+                .viaMat(socket.flow(), Keep.right());
         if (!delay.isZero()) network = network.initialDelay(delay);
         if (protection.asksForCredentials())
             network = network.mapAsync(1, connection::admit).filter(bytes -> !connection.isClosed());
@@ -178,6 +191,17 @@ public final class HttpPort {
                     unauthenticated.remove(connection);
                     return Done.done();
                 });
+    }
+
+    private boolean reserveWrites(PortConnection connection) {
+        if (!gathering.tryAcquire()) return false;
+        MemoryAccount account = memory.open(Pool.HTTP_CONNECTIONS);
+        boolean isReserved = account.tryReserve(GatheredWrites.HELD_BYTES_MAX);
+        (isReserved ? connection.whenEnded() : CompletableFuture.completedFuture(null)).thenRun(() -> {
+            account.close();
+            gathering.release();
+        });
+        return isReserved;
     }
 
     private void addSurplus(PortConnection connection) {

@@ -49,7 +49,7 @@ public final class PortConnection {
     private final SharedKillSwitch plug = KillSwitches.shared("connection");
     private final CompletableFuture<Void> authenticated = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private volatile boolean ended;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final AtomicLong unansweredBytes = new AtomicLong();
     private final AtomicInteger unansweredRequests = new AtomicInteger();
 
@@ -112,7 +112,7 @@ public final class PortConnection {
         // A long queue would otherwise be run recursively on one stack.
         Executor where = before.isDone() ? Runnable::run : executor;
         return before.thenComposeAsync(
-                        free -> ended
+                        free -> hasEnded()
                                 ? CompletableFuture.<T>failedFuture(new RejectedExecutionException())
                                 : check.get(),
                         where)
@@ -126,7 +126,7 @@ public final class PortConnection {
 
     /** Releases the connection's memory. Queued credential checks are skipped. */
     void ended() {
-        ended = true;
+        ended.complete(null);
         account.close();
         buffers.close();
         streams.closeAll();
@@ -153,6 +153,10 @@ public final class PortConnection {
     }
 
     boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    CompletionStage<Void> whenEnded() {
         return ended;
     }
 
@@ -170,7 +174,7 @@ public final class PortConnection {
         Exchange exchange = new Exchange(this, streamId, closed, memory);
         exchanges.add(exchange);
         if (streamId > 0) closed.thenRun(exchange::cancelled);
-        if (ended) exchange.cancelled();
+        if (hasEnded()) exchange.cancelled();
         return exchange;
     }
 
@@ -195,7 +199,8 @@ public final class PortConnection {
         if (buffers.isOverdrawn() && (buffers.holdsMuch() || isSending()))
             throw close("its unread requests do not fit this node's memory for clients (akkord.memory)");
         CompletableFuture<Void> changed = new CompletableFuture<>();
-        if (ended || !buffers.mustPause(() -> changed.complete(null))) return CompletableFuture.completedFuture(bytes);
+        if (hasEnded() || !buffers.mustPause(() -> changed.complete(null)))
+            return CompletableFuture.completedFuture(bytes);
         return changed.completeOnTimeout(null, PAUSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenComposeAsync(
                         again -> isSending() ? CompletableFuture.completedFuture(bytes) : whenReadable(bytes),
@@ -253,7 +258,7 @@ public final class PortConnection {
 
     /** Closes the connection at once and logs why. For a WebSocket whose client does not take its last messages. */
     public void abort(String why) {
-        if (!ended) close(why);
+        if (!hasEnded()) close(why);
     }
 
     /** Whether {@link #close} was called, so that further input must be dropped. */
