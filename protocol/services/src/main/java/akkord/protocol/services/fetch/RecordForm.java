@@ -52,7 +52,10 @@ record RecordForm(int codecs) {
             nextOffset = RecordBatch.lastOffset(batches, at) + 1;
             at = end;
         }
-        return new Selection(selected.concat(wrap(batches, runStart, at)), nextOffset);
+        selected = selected.concat(wrap(batches, runStart, at));
+        // The memory budget counts the selection, which must not keep a much larger buffer alive.
+        if (selected.size() < batches.limit() / 2) selected = UnsafeByteOperations.unsafeWrap(selected.toByteArray());
+        return new Selection(selected, nextOffset);
     }
 
     private boolean takes(ByteBuffer batches, int at) {

@@ -83,5 +83,9 @@ final class GrpcServices {
             new ServiceRow<>(Peers.description, Peers.class, PeersHandlerFactory::create),
             new ServiceRow<>(Relay.description, Relay.class, RelayHandlerFactory::create));
 
+    static {
+        SharingSerializer.install();
+    }
+
     private GrpcServices() {}
 }

@@ -58,9 +58,13 @@ final class MessageAdmission {
                 .mapAsync(1, this::admit);
     }
 
-    private CompletionStage<ByteString> admit(ByteString frame) {
-        long elements = MessageWeight.elements(
-                frame.drop(MessageFrames.PREFIX_BYTES), method == null ? null : method.getInputType());
+    private CompletionStage<ByteString> admit(ByteString pieces) {
+        // Counting in one array is much faster than across HTTP/2's frames, and SharingSerializer parses the same
+        // array.
+        byte[] message = pieces.drop(MessageFrames.PREFIX_BYTES).toArray();
+        ByteString frame =
+                pieces.take(MessageFrames.PREFIX_BYTES).compact().concat(ByteString.fromArrayUnsafe(message));
+        long elements = MessageWeight.elements(message, method == null ? null : method.getInputType());
         if (elements > elementsMax)
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription("the message has " + elements + " records, headers or other elements, and this"

@@ -1,6 +1,5 @@
 package akkord.protocol.door.grpc;
 
-import akka.util.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -24,10 +23,10 @@ final class MessageWeight {
     private MessageWeight() {}
 
     /** Counts nested messages, repeated values and unknown fields. In a malformed message, counts up to the error. */
-    static long elements(ByteString message, @Nullable Descriptor type) {
+    static long elements(byte[] message, @Nullable Descriptor type) {
         MessageWeight weight = new MessageWeight();
         try {
-            weight.count(CodedInputStream.newInstance(message.iterator().asInputStream(), 256), type, 0);
+            weight.count(CodedInputStream.newInstance(message), type, 0);
         } catch (IOException malformed) {
             // The service's parser fails at the same place, and reports the error to the client.
         }

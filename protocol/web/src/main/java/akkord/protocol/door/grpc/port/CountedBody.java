@@ -15,7 +15,8 @@ import akkord.protocol.memory.MemoryAccount;
 
 /**
  * Counts each response message in the budget until the connection has taken it, and reports how fast the client reads.
- * A large message is sent in pieces, which are copies, since a slice in a later stage would retain the whole message.
+ * A large message is sent in pieces. The last ones are copies, since a slice in a later stage would retain the whole message
+ * when it is no longer counted.
  */
 final class CountedBody extends GraphStage<FlowShape<ChunkStreamPart, ChunkStreamPart>> {
 
@@ -23,8 +24,11 @@ final class CountedBody extends GraphStage<FlowShape<ChunkStreamPart, ChunkStrea
     private final Outlet<ChunkStreamPart> out = Outlet.create("CountedBody.out");
     private final Exchange exchange;
     private final int pieceBytesMax;
+    private final int copiedTailBytes;
 
-    CountedBody(Exchange exchange, int pieceBytesMax) {
+    /** @param copiedTailBytes more than the later stages hold of one response without copying it */
+    CountedBody(Exchange exchange, int pieceBytesMax, int copiedTailBytes) {
+        this.copiedTailBytes = copiedTailBytes;
         this.exchange = exchange;
         this.pieceBytesMax = pieceBytesMax;
     }
@@ -100,8 +104,8 @@ final class CountedBody extends GraphStage<FlowShape<ChunkStreamPart, ChunkStrea
         }
 
         private void pushNextPiece() {
-            ByteString piece =
-                    ByteString.fromArrayUnsafe(unsent.take(pieceBytesMax).toArray());
+            ByteString piece = unsent.take(pieceBytesMax);
+            if (unsent.size() - pieceBytesMax <= copiedTailBytes) piece = ByteString.fromArrayUnsafe(piece.toArray());
             unsent = unsent.size() > pieceBytesMax ? unsent.drop(pieceBytesMax) : ByteString.emptyByteString();
             pushPiece(ChunkStreamPart.create(piece));
         }

@@ -170,7 +170,11 @@ public final class Exchange {
     }
 
     private Source<ChunkStreamPart, ?> counted(Source<ChunkStreamPart, ?> body) {
-        return body.via(new CountedBody(this, streamId > 0 ? HTTP2_PIECE_BYTES : HTTP1_PIECE_BYTES));
+        // HTTP/2 copies the pieces into its frames, while HTTP/1.1 passes them on to the socket.
+        return body.via(
+                streamId > 0
+                        ? new CountedBody(this, HTTP2_PIECE_BYTES, HTTP2_PIECE_BYTES)
+                        : new CountedBody(this, HTTP1_PIECE_BYTES, Integer.MAX_VALUE));
     }
 
     /** Whether a part of the response waits for the connection to take it. */
