@@ -36,6 +36,7 @@ class TidyTest {
             Map.entry("DiskRate.java", "limits the rate of background threads"),
             Map.entry("SpareTime.java", "limits the CPU share of background threads"),
             Map.entry("Failover.java", "is part of the blocking client"),
+            Map.entry("IdempotentWriter.java", "is part of the blocking client"),
             Map.entry("Retries.java", "is part of a blocking command"),
             Map.entry("ConsistentCut.java", "is part of a blocking command"),
             Map.entry("MirrorPromoteCommand.java", "is part of a blocking command"),

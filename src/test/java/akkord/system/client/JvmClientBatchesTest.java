@@ -172,6 +172,20 @@ class JvmClientBatchesTest {
     }
 
     @Test
+    void recordsWithoutAKeyTakeTurnsAmongThePartitionsOfTheOwnNode() throws Exception {
+        create("turns", 3, Map.of());
+        List<Integer> partitions = new ArrayList<>();
+        try (GrpcProxy proxy = new GrpcProxy(node);
+                Producer producer = Akkord.at(proxy.address()).producer()) {
+            proxy.layouts = layout -> layout.setLeaders(1, -1);
+            for (int i = 0; i < 4; i++)
+                partitions.add(
+                        producer.send(ProducerRecord.of("turns", "v")).get().partition());
+        }
+        assertThat(partitions).containsExactlyInAnyOrder(0, 0, 2, 2);
+    }
+
+    @Test
     void aRecordThatBreaksItsSchemaIsRefused() throws Exception {
         create("typed", 1, Map.of("akkord.value.schema.validation", "content"));
         assertThatThrownBy(() -> write(Akkord.at(node), "typed", "no schema id"))

@@ -86,7 +86,7 @@ final class WritePlanner {
             if (pending.record().destination().partition() == null)
                 unrouted.add(pending.record().content());
         }
-        int[] routed = router.partitions(node, unrouted, false);
+        int[] routed = router.partitions(node, unrouted);
         int next = 0;
         Map<Integer, List<PendingRecord>> byPartition = new LinkedHashMap<>();
         for (PendingRecord pending : fitting) {

@@ -100,7 +100,7 @@ public final class BatchStream implements RequestStream {
     }
 
     private int[] partitions(ProduceRequest request) throws InterruptedException {
-        if (!request.hasPartition()) return router.partitions(node, request.getRecordsList(), true);
+        if (!request.hasPartition()) return router.partitions(node, request.getRecordsList());
         int[] partitions = new int[request.getRecordsCount()];
         Arrays.fill(partitions, request.getPartition());
         return partitions;

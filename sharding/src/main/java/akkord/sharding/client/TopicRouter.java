@@ -57,12 +57,10 @@ public final class TopicRouter {
 
     /**
      * The partition of each record. The node applies a topic's routing rule, which takes a call. Otherwise all records without a key
-     * go to the partition whose turn it is.
-     *
-     * @param prefersNode whether the turns skip the partitions of other nodes, if the node that gave the layout leads any
+     * go to the partition whose turn it is. As at a node, the turns skip other nodes' partitions if the node that gave the layout
+     * leads any, so such records do not wait for a node that is down.
      */
-    public int[] partitions(AkkordClient node, List<NewRecord> records, boolean prefersNode)
-            throws InterruptedException {
+    public int[] partitions(AkkordClient node, List<NewRecord> records) throws InterruptedException {
         int[] partitions = new int[records.size()];
         if (layout.getHasRoutingRule() && !records.isEmpty()) {
             locate(node, LocateTopicRequest.newBuilder().addAllRecords(records));
@@ -72,7 +70,7 @@ public final class TopicRouter {
         int keyless = -1;
         for (int i = 0; i < partitions.length; i++) {
             NewRecord record = records.get(i);
-            if (!record.hasKey() && keyless < 0) keyless = nextKeyless(prefersNode);
+            if (!record.hasKey() && keyless < 0) keyless = nextKeyless();
             partitions[i] = record.hasKey()
                     ? PartitionHash.partition(record.getKey().toByteArray(), layout.getLeadersCount())
                     : keyless;
@@ -85,11 +83,10 @@ public final class TopicRouter {
         return new BatchEncoder(layout.getBatchBytesMax(), System.currentTimeMillis() + clockOffsetMillis);
     }
 
-    private int nextKeyless(boolean prefersNode) {
+    private int nextKeyless() {
         int count = layout.getLeadersCount();
         int skipped = 0;
-        while (prefersNode && skipped < count && layout.getLeaders((keylessTurn + skipped) % count) != layout.getNode())
-            skipped++;
+        while (skipped < count && layout.getLeaders((keylessTurn + skipped) % count) != layout.getNode()) skipped++;
         int partition = (keylessTurn + skipped) % count;
         keylessTurn = partition + 1;
         return partition;
