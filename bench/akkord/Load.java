@@ -11,14 +11,17 @@ import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Start;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
+import akkord.sharding.client.BatchStream;
 import akkord.sharding.client.Methods;
 import akkord.sharding.client.ProduceStream;
+import akkord.sharding.client.RequestStream;
 import akkord.sharding.client.ServerAddress;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * The load, from a process of its own.
@@ -28,6 +31,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Load produce SERVER TOPIC MIB RECORD_BYTES BATCH_BYTES    prints MiB/s
  * Load fetch SERVER TOPIC                                   prints MiB/s
  * </pre>
+ *
+ * {@code produce-batches} and {@code fetch-batches} do the same with the batch calls.
  */
 public final class Load {
 
@@ -38,13 +43,10 @@ public final class Load {
         try (AkkordClient client = new AkkordClient(ServerAddress.parse(args[1]), Duration.ofSeconds(120))) {
             switch (args[0]) {
                 case "create" -> create(client, args[2], Integer.parseInt(args[3]));
-                case "produce" -> print(produce(
-                        client,
-                        args[2],
-                        Long.parseLong(args[3]) << 20,
-                        Integer.parseInt(args[4]),
-                        Integer.parseInt(args[5])));
-                case "fetch" -> print(fetch(client, args[2]));
+                case "produce" -> print(produce(client::produceStream, args));
+                case "produce-batches" -> print(produce(listener -> new BatchStream(client, args[2], listener), args));
+                case "fetch" -> print(fetch(client, client::fetchStream, args[2]));
+                case "fetch-batches" -> print(fetch(client, client::fetchBatches, args[2]));
                 default -> throw new IllegalArgumentException(args[0]);
             }
         }
@@ -60,12 +62,18 @@ public final class Load {
                 CreateTopicRequest.newBuilder().setName(topic).setPartitions(partitions).build());
     }
 
-    private static double produce(AkkordClient client, String topic, long bytes, int recordBytes, int batchBytes)
+    private static double produce(Function<ProduceStream.Listener, RequestStream> open, String[] args)
+            throws InterruptedException {
+        return produce(open, args[2], Long.parseLong(args[3]) << 20, Integer.parseInt(args[4]), Integer.parseInt(args[5]));
+    }
+
+    static double produce(
+            Function<ProduceStream.Listener, RequestStream> open, String topic, long bytes, int recordBytes, int batchBytes)
             throws InterruptedException {
         ProduceRequest[] requests = requests(topic, recordBytes, Math.max(1, batchBytes / recordBytes));
         long perRequest = (long) requests[0].getRecordsCount() * recordBytes;
         AtomicLong refused = new AtomicLong();
-        ProduceStream stream = client.produceStream((request, response) -> {
+        RequestStream stream = open.apply((request, response) -> {
             if (response.hasError() && refused.getAndIncrement() == 0) System.err.println(response.getError());
         });
         long begin = System.nanoTime();
@@ -92,7 +100,9 @@ public final class Load {
         return requests;
     }
 
-    private static double fetch(AkkordClient client, String topic) throws InterruptedException {
+    static double fetch(
+            AkkordClient client, Function<FetchRequest, AnswerStream<FetchRequest, FetchResponse>> open, String topic)
+            throws InterruptedException {
         FetchRequest.Builder request = FetchRequest.newBuilder().setUntilEnd(true).setMaxBytes(1 << 20);
         for (PartitionDescription partition : client.call(
                         Methods.DESCRIBE_TOPIC,
@@ -105,7 +115,7 @@ public final class Load {
                     .setStart(Start.newBuilder().setEarliest(Earliest.getDefaultInstance())));
         long begin = System.nanoTime();
         long bytes = 0;
-        try (AnswerStream<FetchRequest, FetchResponse> answers = client.fetchStream(request.build())) {
+        try (AnswerStream<FetchRequest, FetchResponse> answers = open.apply(request.build())) {
             for (FetchResponse answer = answers.next(); answer != null; answer = answers.next())
                 for (PartitionRecords part : answer.getPartitionsList()) {
                     if (part.hasError()) throw new IllegalStateException(part.getError().getMessage());
