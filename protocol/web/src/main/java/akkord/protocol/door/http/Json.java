@@ -4,6 +4,7 @@ import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
 import akka.util.ByteString;
+import akka.util.ByteStringBuilder;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -16,6 +17,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,12 +71,33 @@ public final class Json {
 
     public static byte[] write(Writer writer) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = STREAMS.createGenerator(bytes)) {
+        write(writer, bytes);
+        return bytes.toByteArray();
+    }
+
+    /** For a text that may be large: it takes only its own size, while a growing array takes up to three times that. */
+    public static ByteString inPieces(Writer writer) {
+        ByteStringBuilder pieces = new ByteStringBuilder();
+        write(writer, new OutputStream() {
+            @Override
+            public void write(int one) {
+                pieces.putByte((byte) one);
+            }
+
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+                pieces.append(ByteString.fromArray(bytes, from, length));
+            }
+        });
+        return pieces.result();
+    }
+
+    private static void write(Writer writer, OutputStream target) {
+        try (JsonGenerator out = STREAMS.createGenerator(target)) {
             writer.write(out);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        return bytes.toByteArray();
     }
 
     /** Reads without making a tree. */

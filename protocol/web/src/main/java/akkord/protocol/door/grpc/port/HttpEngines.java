@@ -52,6 +52,7 @@ import scala.util.Try;
  */
 final class HttpEngines {
     private static final ByteString PREFACE_BEGINS = ByteString.fromString("PRI ");
+    private static final int PIECE_BYTES = 16 << 10;
 
     private final ActorSystem system;
     private final ServerSettings settings;
@@ -86,9 +87,12 @@ final class HttpEngines {
             Function<HttpRequest, CompletionStage<HttpResponse>> handler,
             Predicate<ByteString> frames,
             Http2Streams streams) {
-        var old = Flow.<HttpRequest>create()
+        var requests = Flow.<HttpRequest>create()
                 .mapAsync(settings.pipeliningLimit(), request -> answerOrUpgrade(request, handler, frames, streams))
                 .joinMat(http1, Keep.<NotUsed, ServerTerminator>right());
+        var old = Flow.<SslTlsInbound>create()
+                .map(HttpEngines::inPieces)
+                .viaMat(requests, Keep.<NotUsed, ServerTerminator>right());
         var framed = Flow.<SslTlsInbound>create()
                 .filter(inbound -> !(inbound instanceof SessionBytes some) || frames.test(some.bytes()))
                 .viaMat(
@@ -103,6 +107,19 @@ final class HttpEngines {
                     FutureConverters.asJava(chosen).thenAccept(connection -> remember(connection, ended));
                     return ended;
                 });
+    }
+
+    /**
+     * The parser of HTTP/1.1 keeps a slice of the last request line. Without this copy an idle connection would keep a whole read of
+     * its socket, which is twice what the memory budget counts for the connection.
+     */
+    private static SslTlsInbound inPieces(SslTlsInbound inbound) {
+        if (!(inbound instanceof SessionBytes read) || read.bytes().size() <= PIECE_BYTES) return inbound;
+        ByteString pieces = ByteString.emptyByteString();
+        for (ByteString rest = read.bytes(); !rest.isEmpty(); rest = rest.drop(PIECE_BYTES))
+            pieces = pieces.concat(
+                    ByteString.fromArrayUnsafe(rest.take(PIECE_BYTES).toArray()));
+        return new SessionBytes(read.session(), pieces);
     }
 
     private Flow<HttpRequest, HttpResponse, NotUsed> streams(

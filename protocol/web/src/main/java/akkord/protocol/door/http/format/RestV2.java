@@ -26,10 +26,10 @@ public final class RestV2 {
     }
 
     public static HttpResponse ok(Object value) {
-        return written(Json.bytes(value));
+        return Json.ok(CONTENT_TYPE, Json.bytes(value));
     }
 
-    public static HttpResponse written(byte[] json) {
-        return Json.ok(CONTENT_TYPE, json);
+    public static HttpResponse written(Json.Writer writer) {
+        return HttpResponse.create().withEntity(CONTENT_TYPE, Json.inPieces(writer));
     }
 }

@@ -128,12 +128,12 @@ public final class ProduceRoutes {
     }
 
     private static HttpResponse answer(Receipt receipt, Encoded encoded) {
-        return RestV2.written(Json.write(out -> {
+        return RestV2.written(out -> {
             out.writeStartObject();
             ReceiptJson.writeField(out, receipt);
             out.writeObjectField("key_schema_id", encoded.keySchemaId().orElse(null));
             out.writeObjectField("value_schema_id", encoded.valueSchemaId().orElse(null));
             out.writeEndObject();
-        }));
+        });
     }
 }
