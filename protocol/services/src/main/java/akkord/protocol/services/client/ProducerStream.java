@@ -37,7 +37,7 @@ final class ProducerStream {
                 .via(cut.<List<ProduceRequest>>flow())
                 .preMaterialize(system);
         queue = source.first();
-        Source.lazySource(() -> producer.produceStream(source.second().mapConcat(requests -> requests)))
+        Source.lazySource(() -> producer.produceStream(source.second().via(QueuedElements.<ProduceRequest>ofLists())))
                 .runForeach(this::answered, system)
                 .whenComplete((done, failure) -> end(failure == null ? ended() : failure));
     }

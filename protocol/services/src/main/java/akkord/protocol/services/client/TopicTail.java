@@ -96,7 +96,8 @@ final class TopicTail {
                         .build())
                 .buffer(Integer.MAX_VALUE, OverflowStrategy.backpressure())
                 .via(QueuedElements.<Step>oneByOne())
-                .mapConcat(Step::get)
+                .map(Step::get)
+                .via(QueuedElements.<TailEvent>ofLists())
                 .watchTermination((ignored, ended) -> {
                     ended.whenComplete((done, failure) -> share.close());
                     return NotUsed.getInstance();

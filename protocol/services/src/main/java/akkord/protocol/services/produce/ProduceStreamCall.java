@@ -90,7 +90,8 @@ final class ProduceStreamCall {
                             admitted.turn, (before, turn) -> request)
                     .thenCompose(next -> producer.thenCompose(own -> produce.start(next, writing, own)))
                     .exceptionally(failure -> CompletableFuture.completedFuture(refused(request, failure)));
-            sent = started;
+            // Without the response, which an idle stream would keep.
+            sent = started.thenRun(() -> {});
             CompletionStage<ProduceResponse> answer = started.thenCompose(response -> response)
                     .exceptionally(failure -> ProduceCall.refused(request, failure))
                     .whenComplete((response, impossible) -> {

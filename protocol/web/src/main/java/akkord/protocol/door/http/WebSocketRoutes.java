@@ -14,6 +14,7 @@ import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import akkord.protocol.door.grpc.port.Exchange;
 import akkord.protocol.door.grpc.port.PortConnection;
+import akkord.protocol.services.client.QueuedElements;
 import akkord.protocol.websocket.WebSocketEndpoint;
 import akkord.protocol.websocket.WebSocketEndpoint.MessageType;
 import akkord.protocol.websocket.WebSocketPeer;
@@ -70,7 +71,7 @@ public final class WebSocketRoutes {
         Source<Message, ?> toClient = Source.repeat(new OutgoingMessages(session, type))
                 .mapAsync(1, OutgoingMessages::next)
                 .takeWhile(batch -> !batch.isEmpty())
-                .mapConcat(batch -> batch)
+                .via(QueuedElements.<Message>ofLists())
                 .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> session.close()));
         return Flow.fromSinkAndSource(fromClient, toClient);
     }
