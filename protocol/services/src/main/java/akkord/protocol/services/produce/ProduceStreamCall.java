@@ -89,7 +89,8 @@ final class ProduceStreamCall {
             CompletionStage<CompletionStage<R>> started = sent.thenCombine(admitted.turn, (before, turn) -> request)
                     .thenCompose(writes::start)
                     .exceptionally(failure -> CompletableFuture.completedFuture(refused(request, failure)));
-            sent = started;
+            // Without the response, which an idle stream would keep.
+            sent = started.thenRun(() -> {});
             CompletionStage<R> answer =
                     started.thenCompose(response -> response).exceptionally(failure -> refused(request, failure));
             if (admitted.turn.toCompletableFuture().isCompletedExceptionally()) return answer;
