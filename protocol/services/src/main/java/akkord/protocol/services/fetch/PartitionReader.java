@@ -197,7 +197,8 @@ final class PartitionReader {
             FetchPosition from,
             long below,
             PartitionRecords.Builder records,
-            int bytesMax, IntConsumer reserve)
+            int bytesMax,
+            IntConsumer reserve)
             throws IOException {
         reserve.accept(slice.length());
         ByteBuffer batches = ByteBuffer.allocate(slice.length());
