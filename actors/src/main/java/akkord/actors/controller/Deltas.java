@@ -22,8 +22,10 @@ public final class Deltas {
         ChangedParts touched = event.changedParts();
         if (touched.equals(ChangedParts.nothing())) return Optional.empty();
         if (touched.everything()) return Optional.of(new MetadataUpdate.Whole(after.image(controllerNode)));
+        // An event may name a topic several times, and UpdateParts would join the repeats into one topic with more
+        // partitions.
         List<TopicImage> topics =
-                touched.topics().stream().map(after::existingTopic).toList();
+                touched.topics().stream().distinct().map(after::existingTopic).toList();
         List<NodeImage> nodes =
                 touched.nodes().stream().map(after::existingNode).toList();
         Map<Integer, Map<String, String>> nodeConfig = new HashMap<>();

@@ -7,6 +7,8 @@ import akkord.actors.controller.ControllerEvent.NodeRegistered;
 import akkord.actors.controller.ControllerEvent.NodeStatusChanged;
 import akkord.actors.controller.ControllerEvent.PartitionsChanged;
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
+import akkord.protocol.controller.MetadataUpdate;
+import akkord.protocol.controller.UpdateParts;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
@@ -65,6 +67,23 @@ class EventPartsTest {
     @Test
     void soDoesAChangeOfTheDefaults() {
         same(new ConfigsChanged(Map.of(), Map.of(-1, Map.of("min.insync.replicas", "1")), changes, Map.of()));
+    }
+
+    @Test
+    void aNodeGetsEachPartitionOnceWhenAPartHasSeveralRunsOfOneTopic() {
+        long twoRuns = EventParts.bytes(new PartitionsChanged(List.of(changes.get(500)), "asked")) * 9 / 10;
+        ControllerEvent first = EventParts.cut(new PartitionsChanged(List.of(changes.get(500)), "asked"), twoRuns)
+                .get(0);
+        ControllerState after = first.applyTo(cluster.state);
+
+        UpdateParts received = new UpdateParts();
+        MetadataUpdate update = null;
+        for (MetadataUpdate part : UpdateParts.cut(Deltas.of(first, after, 1).orElseThrow(), 1))
+            update = received.join((MetadataUpdate.Part) part);
+
+        assertThat(((MetadataUpdate.Delta) update).topics())
+                .extracting(topic -> topic.partitions().size())
+                .containsExactly(5_000);
     }
 
     private void same(ControllerEvent event) {
