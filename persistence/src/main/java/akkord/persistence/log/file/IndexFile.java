@@ -20,6 +20,9 @@ public final class IndexFile {
 
     private static final int TAIL_ENTRIES = 128;
 
+    /** A search reads its last candidates with one system call. */
+    private static final int BLOCK_ENTRIES = 512;
+
     private final FileCache files;
     private final Path path;
     private final int entryBytes;
@@ -61,15 +64,19 @@ public final class IndexFile {
         ByteBuffer tail = now.tail;
         if (number >= now.fileEntries && tail != null)
             return tail.slice((number - now.fileEntries) * entryBytes, entryBytes);
-        ByteBuffer entry = ByteBuffer.allocate(entryBytes);
+        return read(number, 1);
+    }
+
+    private ByteBuffer read(int first, int count) throws IOException {
+        ByteBuffer entries = ByteBuffer.allocate(count * entryBytes);
         try (FileCache.Handle file = files.acquire(path)) {
-            long position = (long) number * entryBytes;
-            while (entry.hasRemaining()) {
-                int read = file.channel().read(entry, position + entry.position());
+            long position = (long) first * entryBytes;
+            while (entries.hasRemaining()) {
+                int read = file.channel().read(entries, position + entries.position());
                 if (read < 0) throw new IndexCutException(path);
             }
         }
-        return entry.flip();
+        return entries.flip();
     }
 
     /**
@@ -78,12 +85,22 @@ public final class IndexFile {
      */
     @Nullable
     public ByteBuffer last(Predicate<ByteBuffer> isBefore) throws IOException {
+        State now = loaded();
         int low = 0;
-        int high = entries() - 1;
+        int high = now.entries() - 1;
         ByteBuffer found = null;
+        ByteBuffer block = null;
+        int blockStart = 0;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            ByteBuffer entry = entry(middle);
+            boolean isInFile = middle < now.fileEntries;
+            if (isInFile && block == null && high - low < BLOCK_ENTRIES) {
+                blockStart = low;
+                block = read(low, Math.min(high + 1, now.fileEntries) - low);
+            }
+            ByteBuffer entry = isInFile && block != null
+                    ? block.slice((middle - blockStart) * entryBytes, entryBytes)
+                    : entry(middle);
             if (isBefore.test(entry)) {
                 found = entry;
                 low = middle + 1;
