@@ -48,8 +48,9 @@ record SharingSerializer<M extends Message>(Parser<M> parser) implements Protobu
 
     @Override
     public M deserialize(ByteString bytes) {
-        CodedInputStream in =
-                UnsafeByteOperations.unsafeWrap(bytes.toArrayUnsafe()).newCodedInput();
+        // The builder unwraps a list of one piece, whose array Akka would otherwise copy.
+        byte[] array = new ByteStringBuilder().append(bytes).result().toArrayUnsafe();
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(array).newCodedInput();
         in.enableAliasing(true);
         try {
             M message = parser.parseFrom(in);
