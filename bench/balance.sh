@@ -24,7 +24,7 @@ balance() {
     await_line "${NODES[4]}" '^akkord: node .* ready' "$WORK/cluster-4.log"
     client Moves "$AT" "$grpc1" load "$BALANCE_MIB" "$BALANCE_RATE" "$BALANCE_SECONDS" >"$WORK/moves" || die "the load failed"
     while read -r what value; do echo "$value" >>"$WORK/balance-$what"; done < <(sed -n 's/^result //p' "$WORK/moves")
-    for value in "${NODES[@]}"; do end 9 "$value"; done
+    for value in "${NODES[@]:1}"; do end 9 "$value"; done
     unset 'NODES[4]'
     rm -rf "$WORK/data"
   done
@@ -34,6 +34,8 @@ balance() {
   result "moves: as planned" s "$WORK/balance-planned"
   result "moves: as they took" s "$WORK/balance-took"
   for what in before during after; do result "producer, 99 %, $what the moves" ms "$WORK/balance-$what"; done
+  result "producer, 99 %, while that node is drained" ms "$WORK/balance-draining"
+  result "producer, 99 %, while it gets its share again" ms "$WORK/balance-again"
   result "records that took over 80 ms during the moves" "" "$WORK/balance-slow"
   result "records that the producer sent again" "" "$WORK/balance-retried"
   ratio "producer, 99 %, during / before" "$WORK/balance-during" "$WORK/balance-before"

@@ -162,6 +162,7 @@ three_nodes() { # akkord|kafka
   rss_of_three >>"$WORK/$1-idle"
   produce "$1"
   steady "$1"
+  rss_of_three >>"$WORK/$1-loaded"
   replicated pings 1
   tool Ping "$AT" pings "$LATENCY_MESSAGES" >"$WORK/ping"
   awk '{ print $1 }' "$WORK/ping" >>"$WORK/$1-three-p50"
@@ -192,6 +193,7 @@ cluster() {
   beside "three nodes, 20,000 records a second, median" ms steady-p50
   beside "three nodes, 20,000 records a second, 99 %" ms steady-p99
   beside "three nodes, resident memory, idle" MiB idle
+  beside "three nodes, resident memory, after load" MiB loaded
   for role in leader controller frozen follower stop; do
     case $role in
       leader) which="kill -9 of a leader" ;;

@@ -9,9 +9,9 @@ grpc() {
   for ((round = 1; round <= ROUNDS; round++)); do
     say "grpc: round $round of $ROUNDS"
     start_akkord "$WORK/data"
-    # Each way runs twice in one client process; the first time warms up the node and the client.
+    # Each way runs three times in one client process; the first two warm up the node and the client.
     # shellcheck disable=SC2086
-    client DoorLoad "127.0.0.1:$GRPC_PORT" "127.0.0.1:$KAFKA_PORT" "$NODE" "$GRPC_MIB" "$RECORD_BYTES" $GRPC_WAYS $GRPC_WAYS \
+    client DoorLoad "127.0.0.1:$GRPC_PORT" "127.0.0.1:$KAFKA_PORT" "$NODE" "$GRPC_MIB" "$RECORD_BYTES" $GRPC_WAYS $GRPC_WAYS $GRPC_WAYS \
       >"$WORK/ways" 2>>"$WORK/tools.log" || { tail -5 "$WORK/tools.log" >&2; die "DoorLoad failed"; }
     for way in $GRPC_WAYS; do
       read -r _ rate_in cpu_in rate_out cpu_out < <(grep "^$way " "$WORK/ways" | tail -1)

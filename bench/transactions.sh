@@ -5,16 +5,27 @@ TRANSACTION_RECORDS=100   # of 1 KiB, spread over the partitions
 TRANSACTION_PARTITIONS=4
 TRANSACTION_SECONDS=16    # the first quarter to warm up
 MANY_PRODUCERS=8
+PACED_RATE=20             # transactions a second of all producers, which both brokers sustain
 
 transact() { # akkord|kafka, one|three
-  local producers
-  for producers in 1 "$MANY_PRODUCERS"; do
-    tool Transactions "$AT" transactions "$TRANSACTION_PARTITIONS" "$producers" "$TRANSACTION_RECORDS" "$TRANSACTION_SECONDS" \
-      >"$WORK/transactions"
-    awk '{ print $1 }' "$WORK/transactions" >>"$WORK/$1-transactions-$2-$producers"
-    awk '{ print $3 }' "$WORK/transactions" >>"$WORK/$1-transactions-$2-$producers-p99"
-    say "  $producers producers: $(cat "$WORK/transactions") commits/s, median and 99 % in ms"
-  done
+  commit_series "$1" "$2-1" 1 "$TRANSACTION_SECONDS"
+  commit_series "$1" "$2-$MANY_PRODUCERS" "$MANY_PRODUCERS" "$TRANSACTION_SECONDS"
+}
+
+commit_series() { # akkord|kafka, suffix of the files, producers, seconds, transactions a second if limited
+  local rate median p99
+  tool Transactions "$AT" transactions "$TRANSACTION_PARTITIONS" "$3" "$TRANSACTION_RECORDS" "${@:4}" >"$WORK/transactions"
+  read -r rate median p99 <"$WORK/transactions"
+  echo "$rate" >>"$WORK/$1-transactions-$2"
+  echo "$median" >>"$WORK/$1-transactions-$2-p50"
+  echo "$p99" >>"$WORK/$1-transactions-$2-p99"
+  say "  $3 producers: $rate commits/s, median $median ms, 99 % $p99 ms"
+}
+
+commit_results() { # label, suffix of the files
+  beside "$1" /s "transactions-$2"
+  beside "  a commit, median" ms "transactions-$2-p50"
+  beside "  a commit, 99 %" ms "transactions-$2-p99"
 }
 
 transactions() {
@@ -32,14 +43,15 @@ transactions() {
       start_three "$which"
       replicated transactions "$TRANSACTION_PARTITIONS"
       transact "$which" three
+      commit_series "$which" paced "$MANY_PRODUCERS" $((2 * TRANSACTION_SECONDS)) "$PACED_RATE"
       for node in 1 2 3; do end TERM "${NODES[$node]}"; done
       rm -rf "$WORK/data"
     done
   done
   for nodes in one three; do
     for producers in 1 "$MANY_PRODUCERS"; do
-      beside "transactions of $producers producers, $nodes nodes" /s "transactions-$nodes-$producers"
-      beside "  99 % of the commits within" ms "transactions-$nodes-$producers-p99"
+      commit_results "transactions of $producers producers, $nodes nodes" "$nodes-$producers"
     done
   done
+  commit_results "the same at $PACED_RATE a second" paced
 }

@@ -2,7 +2,9 @@ import akkord.protocol.grpc.v1.BalanceLoad;
 import akkord.protocol.grpc.v1.BalanceNode;
 import akkord.protocol.grpc.v1.BalancePlan;
 import akkord.protocol.grpc.v1.DescribeBalanceRequest;
+import akkord.protocol.grpc.v1.DrainNodeRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
+import akkord.protocol.grpc.v1.UndrainNodeRequest;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.BalanceMethods;
 import akkord.sharding.client.ServerAddress;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class Moves {
     private static final byte[] VALUE = new byte[1024];
     private static final int MOVES_SECONDS_MAX = 300;
+    private static final int NEW_NODE = 4;
     /** The producer's shortest backoff: {@code retry.backoff.ms} less its jitter. */
     private static final long SLOW_NANOS = 80_000_000;
 
@@ -77,10 +80,7 @@ public final class Moves {
         Queue<Long> during = nextPhase();
         long began = System.nanoTime();
         print("planned", client.call(BalanceMethods.START, StartBalanceRequest.getDefaultInstance()).getDurationMillis() / 1e3);
-        while (describe(client).getMoveCount() > 0) {
-            if (System.nanoTime() - began > MOVES_SECONDS_MAX * 1e9) throw new IllegalStateException("the moves do not end");
-            Thread.sleep(2000);
-        }
+        awaitMoves(client);
         print("took", (System.nanoTime() - began) / 1e9);
         Queue<Long> after = nextPhase();
         Thread.sleep(phaseMillis);
@@ -94,6 +94,29 @@ public final class Moves {
         print("during", p99Millis(during));
         print("slow", during.stream().filter(nanos -> nanos > SLOW_NANOS).count());
         print("after", p99Millis(after));
+        measureAgain(client);
+    }
+
+    /** The first moves make all five JVMs compile new code. The new node is therefore drained, and gets its share once more. */
+    private static void measureAgain(AkkordClient client) throws InterruptedException {
+        Queue<Long> draining = nextPhase();
+        client.call(BalanceMethods.DRAIN, DrainNodeRequest.newBuilder().setId(NEW_NODE).build());
+        awaitMoves(client);
+        Queue<Long> again = nextPhase();
+        client.call(BalanceMethods.UNDRAIN, UndrainNodeRequest.newBuilder().setId(NEW_NODE).build());
+        client.call(BalanceMethods.START, StartBalanceRequest.getDefaultInstance());
+        awaitMoves(client);
+        nextPhase();
+        print("draining", p99Millis(draining));
+        print("again", p99Millis(again));
+    }
+
+    private static void awaitMoves(AkkordClient client) throws InterruptedException {
+        long began = System.nanoTime();
+        while (describe(client).getMoveCount() > 0) {
+            if (System.nanoTime() - began > MOVES_SECONDS_MAX * 1e9) throw new IllegalStateException("the moves do not end");
+            Thread.sleep(2000);
+        }
     }
 
     private static Queue<Long> nextPhase() {

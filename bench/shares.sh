@@ -1,0 +1,29 @@
+# shellcheck shell=bash
+# Sourced by `run`, after cluster.sh: a share group on three nodes of Akkord and of Apache Kafka in turn.
+
+SHARE_RECORDS="${SHARE_RECORDS:-3000000}"
+SHARE_RECORD_BYTES=200
+SHARE_PARTITIONS=6
+SHARE_MEMBERS=4
+
+shares() {
+  local round which node rate cpu
+  build_kafka
+  NODES=(0 0 0 0)
+  for ((round = 1; round <= ROUNDS; round++)); do
+    for which in $([ $((round % 2)) = 1 ] && echo akkord kafka || echo kafka akkord); do
+      say "shares: round $round of $ROUNDS, $which"
+      start_three "$which"
+      replicated work "$SHARE_PARTITIONS"
+      RECORD_BYTES=$SHARE_RECORD_BYTES send work "$SHARE_RECORDS" "batch.size=131072 linger.ms=5" >/dev/null
+      tool Shares "$AT" work "$SHARE_RECORDS" "$SHARE_MEMBERS" "${NODES[@]:1}" >"$WORK/shares"
+      read -r rate cpu <"$WORK/shares"
+      echo "$rate" >>"$WORK/$which-shares"
+      echo "$cpu" >>"$WORK/$which-shares-cpu"
+      for node in 1 2 3; do end 9 "${NODES[$node]}"; done
+      rm -rf "$WORK/data"
+    done
+  done
+  beside "share group, three nodes, records of $SHARE_RECORD_BYTES B" /s shares
+  beside "  CPU of all a record" µs shares-cpu
+}
