@@ -1,5 +1,6 @@
 package akkord.protocol.door.grpc;
 
+import static akka.util.ByteString.fromArrayUnsafe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -25,5 +26,18 @@ class SharingSerializerTest {
 
         assertThat(serializer.serialize(message).toArray()).isEqualTo(message.toByteArray());
         assertThat(serializer.deserialize(serializer.serialize(message))).isEqualTo(message);
+    }
+
+    @Test
+    void aMessageBehindItsPrefixIsParsedWithoutACopy() {
+        ProduceRequest.Builder request = ProduceRequest.newBuilder();
+        request.addRecordsBuilder().setValue(ByteString.copyFrom(new byte[100]));
+        byte[] message = request.build().toByteArray();
+        akka.util.ByteString frame = fromArrayUnsafe(new byte[5]).concat(fromArrayUnsafe(message));
+
+        ProduceRequest parsed = serializer.deserialize(frame.drop(5));
+        message[message.length - 1] = 7;
+
+        assertThat(parsed.getRecords(0).getValue().byteAt(99)).isEqualTo((byte) 7);
     }
 }
