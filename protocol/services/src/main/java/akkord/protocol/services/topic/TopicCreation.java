@@ -17,13 +17,17 @@ import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.partition.PartitionView.Role;
 import akkord.protocol.services.common.LocalLeaders;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Creates topics, on request or on first use, and waits until they are ready. */
 public final class TopicCreation {
@@ -86,17 +90,19 @@ public final class TopicCreation {
     }
 
     /**
-     * Waits for local replicas that do not exist yet, as for a topic just created. An offline replica is left for the
-     * write to report.
+     * Waits for local replicas that are not open yet, as after the topic's creation or the node's start. An offline replica is left
+     * for the write to report.
      */
     private CompletionStage<TopicImage> opened(TopicImage topic) {
-        for (int number = 0; number < topic.partitions().size(); number++) {
-            boolean here = topic.partitions().get(number).leader() == context.nodeId();
-            if (here && !isThere(new TopicPartition(topic.name(), number), topic))
-                return servingHere(
-                        topic.name(), System.nanoTime() + context.servesWithin().toNanos());
-        }
-        return CompletableFuture.completedFuture(topic);
+        boolean allThere = true;
+        // Looks up every replica, because a starting node opens those next that were looked up.
+        for (int number = 0; number < topic.partitions().size(); number++)
+            if (topic.partitions().get(number).leader() == context.nodeId()) allThere &= role(topic, number) != null;
+        if (allThere) return CompletableFuture.completedFuture(topic);
+        return servingHere(
+                topic.name(),
+                EnumSet.of(Role.LEADER, Role.OFFLINE),
+                System.nanoTime() + context.servesWithin().toNanos());
     }
 
     /** Asks the controller to create the topic. */
@@ -121,7 +127,7 @@ public final class TopicCreation {
                                         .isPresent(),
                         context.servesWithin())
                 .thenCompose(image -> servingEverywhere(name, image.version(), deadline))
-                .thenCompose(others -> servingHere(name, deadline));
+                .thenCompose(others -> servingHere(name, EnumSet.of(Role.LEADER), deadline));
     }
 
     private CompletionStage<Void> servingEverywhere(String name, long version, long deadlineNanos) {
@@ -143,35 +149,28 @@ public final class TopicCreation {
         return context.metadata().await(image -> image.version() >= result.version(), context.servesWithin());
     }
 
-    /** Polls until the partitions led here are ready, since they send no notification. */
-    private CompletionStage<TopicImage> servingHere(String name, long deadlineNanos) {
+    /** Polls until each partition led here has one of the roles, since replicas send no notification. */
+    private CompletionStage<TopicImage> servingHere(String name, Set<Role> ready, long deadlineNanos) {
         TopicImage topic = led.topic(name);
-        if (allServe(topic)) return CompletableFuture.completedFuture(topic);
+        if (allHave(ready, topic)) return CompletableFuture.completedFuture(topic);
         if (System.nanoTime() - deadlineNanos > 0) throw notServing(name);
         return Patterns.after(
-                context.servesCheckInterval(), system.classicSystem(), () -> servingHere(name, deadlineNanos));
+                context.servesCheckInterval(), system.classicSystem(), () -> servingHere(name, ready, deadlineNanos));
     }
 
-    private boolean allServe(TopicImage topic) {
+    private boolean allHave(Set<Role> roles, TopicImage topic) {
         for (int number = 0; number < topic.partitions().size(); number++) {
-            TopicPartition partition = new TopicPartition(topic.name(), number);
             boolean here = topic.partitions().get(number).leader() == context.nodeId();
-            if (here && !serves(partition, topic)) return false;
+            if (here && !roles.contains(role(topic, number))) return false;
         }
         return true;
     }
 
-    private boolean serves(TopicPartition partition, TopicImage topic) {
-        LocalPartition local = context.partitions().find(partition);
-        return local != null
-                && local.view().topicId().equals(topic.id())
-                && local.view().role() == PartitionView.Role.LEADER;
-    }
-
-    /** A replica of a deleted topic of the same name does not count. */
-    private boolean isThere(TopicPartition partition, TopicImage topic) {
-        LocalPartition local = context.partitions().find(partition);
-        return local != null && local.view().topicId().equals(topic.id());
+    /** Null if the replica is not open. A replica of a deleted topic of the same name does not count. */
+    private @Nullable Role role(TopicImage topic, int number) {
+        LocalPartition local = context.partitions().find(new TopicPartition(topic.name(), number));
+        PartitionView view = local == null ? null : local.view();
+        return view != null && view.topicId().equals(topic.id()) ? view.role() : null;
     }
 
     private static boolean isLed(TopicImage topic) {

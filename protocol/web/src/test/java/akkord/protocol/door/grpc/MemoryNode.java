@@ -72,6 +72,9 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
     final NoGroups groups = new NoGroups();
     volatile boolean givesProducerIds;
     final MemoryTransactions transactions;
+    /** A replica counts as not open yet for this many lookups. */
+    final Map<TopicPartition, Integer> lookupsUntilOpen = new ConcurrentHashMap<>();
+
     private final ActorSystem<?> system;
     private final ActorRef<ControllerCommand> controller;
     private final Map<TopicPartition, MemoryPartition> partitions = new ConcurrentHashMap<>();
@@ -148,7 +151,8 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
 
     @Override
     public @Nullable LocalPartition find(TopicPartition partition) {
-        return partitions.get(partition);
+        Integer left = lookupsUntilOpen.computeIfPresent(partition, (same, count) -> count == 0 ? null : count - 1);
+        return left == null ? partitions.get(partition) : null;
     }
 
     @Override

@@ -1,0 +1,33 @@
+package akkord.protocol.door.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProduceResponse;
+import org.junit.jupiter.api.Test;
+
+/** Calls to a node that serves while it opens its replicas. */
+class UnopenedReplicasTest extends DoorCalls {
+
+    @Test
+    void aWriteRequestsAllReplicasOfItsTopicAtOnceAndDoesNotWaitForAnOfflineOne() throws Exception {
+        create("written", 3);
+        door.node.partition("written", 2).goOffline(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "damaged"));
+        TopicPartition second = new TopicPartition("written", 1);
+        door.node.lookupsUntilOpen.put(new TopicPartition("written", 0), Integer.MAX_VALUE);
+        door.node.lookupsUntilOpen.put(second, Integer.MAX_VALUE);
+
+        ProduceRequest request = one("written", "x").toBuilder().setPartition(1).build();
+        var stream = door.stream("akkord.v1.Producer/ProduceStream", request, ProduceResponse.getDefaultInstance())
+                .send(request);
+        await(() -> door.node.lookupsUntilOpen.get(second) < Integer.MAX_VALUE);
+        door.node.lookupsUntilOpen.clear();
+
+        assertThat(stream.next().getError().getMessage()).isEmpty();
+        assertThat(door.node.partition("written", 1).view().highWatermark()).isOne();
+        stream.halfClose();
+    }
+}
