@@ -50,6 +50,15 @@ public final class LocalLeaders {
         return view.role() == PartitionView.Role.LEADER && isOfPresentTopic(view) ? local : null;
     }
 
+    /** Whether this node is to lead the partition, but has not opened its replica yet. */
+    public boolean isOpening(TopicPartition partition) {
+        return partitions.find(partition) == null
+                && metadata.image()
+                        .partition(partition)
+                        .filter(known -> known.leader() == nodeId)
+                        .isPresent();
+    }
+
     /** The partition's leader if that is another, known node; otherwise null. */
     public @Nullable NodeImage elsewhere(TopicPartition partition) {
         if (find(partition) != null) return null;

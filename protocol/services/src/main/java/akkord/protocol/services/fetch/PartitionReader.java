@@ -30,7 +30,6 @@ import akkord.protocol.services.common.LocalLeaders;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
@@ -51,14 +50,21 @@ final class PartitionReader {
         this.decompressedBytesMax = decompressedBytesMax;
     }
 
-    /** Whether an end is asked for of a partition whose leader is new or unconfirmed, and may not know that end yet. */
+    /** Whether an end is asked for of a partition whose leader is opening, new or unconfirmed, and may not know that end yet. */
     boolean awaitsCommittedEnd(FetchRequest request) {
-        return request.getPartitionsList().stream()
-                .filter(fetch -> needsEnd(request, fetch))
-                .map(fetch -> led.find(new TopicPartition(fetch.getTopic(), fetch.getPartition())))
-                .filter(Objects::nonNull)
-                .anyMatch(local ->
-                        !local.view().knowsCommittedEnd() || !local.lease().confirms(local.view()));
+        boolean awaits = false;
+        // Looks up every replica, because a starting node opens those next that were looked up.
+        for (PartitionFetch fetch : request.getPartitionsList())
+            if (needsEnd(request, fetch))
+                awaits |= mayLackEnd(new TopicPartition(fetch.getTopic(), fetch.getPartition()));
+        return awaits;
+    }
+
+    private boolean mayLackEnd(TopicPartition partition) {
+        if (led.isOpening(partition)) return true;
+        LocalPartition local = led.find(partition);
+        return local != null
+                && !(local.view().knowsCommittedEnd() && local.lease().confirms(local.view()));
     }
 
     /** @throws RefusedException if the fetch needs an end that a new leader does not know yet */

@@ -30,4 +30,16 @@ class UnopenedReplicasTest extends DoorCalls {
         assertThat(door.node.partition("written", 1).view().highWatermark()).isOne();
         stream.halfClose();
     }
+
+    @Test
+    void aFetchUpToTheEndWaitsForItsReplica() throws Exception {
+        produce(one("read", "x"));
+        // A fetch that does not wait is refused at its third lookup.
+        door.node.lookupsUntilOpen.put(new TopicPartition("read", 0), 3);
+
+        var stream = fetchStream(
+                from("read", 0, earliest()).toBuilder().setUntilEnd(true).build());
+
+        assertThat(stream.next().getPartitions(0).getRecordsCount()).isOne();
+    }
 }
