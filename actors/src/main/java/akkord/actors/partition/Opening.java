@@ -39,6 +39,8 @@ final class Opening extends Phase {
                     replica.assignment.minInSync(settings, replica.state().minInsyncReplicas());
             replica.opened(log, new ReplicaEvent.Assigned(assign.image(), minInSync));
             replica.view.register();
+            // Read after registering, so that every later change arrives as a message.
+            if (replica.context.registry().isCutOff()) replica.step(new ReplicaEvent.CutOff(true));
             lifecycle.repair.decided(assign.image());
             if (lifecycle.isOffline()) replica.announce("partition-online", replica.partition + " is open again");
             // The defaults may have changed before the replica was in the registry, where it would have been

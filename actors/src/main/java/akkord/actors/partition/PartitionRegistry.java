@@ -5,6 +5,7 @@ import akkord.protocol.metrics.Traffic;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
+import akkord.protocol.partition.PartitionCommand.CutOff;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,7 @@ public final class PartitionRegistry implements LocalPartitions {
     private volatile Runnable opened = () -> {};
     private volatile Consumer<TopicPartition> missed = partition -> {};
     private volatile LeaderLease lease = LeaderLease.UNLIMITED;
+    private volatile boolean isCutOff;
 
     /**
      * Sets the only listener that is called after a replica has registered. It runs on any thread and must be quick.
@@ -73,6 +75,16 @@ public final class PartitionRegistry implements LocalPartitions {
     /** Set once, when the node starts to watch its peers. */
     public void useLease(LeaderLease lease) {
         this.lease = lease;
+    }
+
+    /** Sends {@link CutOff} to the open replicas. Those that open later read {@link #isCutOff}. One caller at a time. */
+    public void cutOff(boolean now) {
+        isCutOff = now;
+        for (PartitionHandle handle : handles.values()) handle.actor().tell(new CutOff(now));
+    }
+
+    public boolean isCutOff() {
+        return isCutOff;
     }
 
     /** How many of this node's replicas are in {@code phase}. */

@@ -58,6 +58,15 @@ class PartitionTest {
     }
 
     @Test
+    void aLeaderThatOpensWhileItsNodeIsCutOffRefusesAppendsUntilContactReturns() {
+        node.registry.cutOff(true);
+        node.leading();
+        refused(node.append(batch("a"), Acks.ALL), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        node.registry.cutOff(false);
+        assertThat(appended(node.append(batch("b"), Acks.ALL)).baseOffset()).isZero();
+    }
+
+    @Test
     void aLeaderAppendsAndPublishesWhatItHas() {
         node.leading();
         assertThat(appended(node.append(batch("a", "b"), Acks.ALL)).baseOffset())

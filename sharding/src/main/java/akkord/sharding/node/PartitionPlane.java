@@ -49,7 +49,6 @@ final class PartitionPlane {
     private final ActorRef<Reconciliation.Command> reconciliation;
     private final Compactor compactor;
     private final CompletableFuture<Integer> open = new CompletableFuture<>();
-    private volatile boolean isCutOff;
 
     private PartitionPlane(
             NodeSettings settings,
@@ -154,13 +153,11 @@ final class PartitionPlane {
 
     /** See {@link CutOff}. */
     void cutOff(boolean now) {
-        isCutOff = now;
-        for (LocalPartition partition : context.registry().all())
-            partition.actor().tell(new CutOff(now));
+        context.registry().cutOff(now);
     }
 
     boolean isCutOff() {
-        return isCutOff;
+        return context.registry().isCutOff();
     }
 
     /** Stops reconciling and closes every replica, all at once. Fails with a timeout when one does not answer. */
