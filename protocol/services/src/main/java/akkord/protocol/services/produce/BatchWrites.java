@@ -71,8 +71,9 @@ final class BatchWrites implements StreamWrites<ProduceBatchesRequest, ProduceBa
                 .build();
     }
 
-    private static TopicImage withLayout(TopicImage topic, long version) {
-        if (version == 0 || version == TopicLayouts.version(topic)) return topic;
+    private TopicImage withLayout(TopicImage topic, long version) {
+        if (version == 0
+                || version == TopicLayouts.version(topic, context.metadata().image())) return topic;
         throw new RefusedException(
                 ErrorCode.INVALID_UPDATE_VERSION,
                 "the layout of topic \"" + topic.name() + "\" has changed: locate it again; nothing was written");

@@ -8,10 +8,12 @@ import akkord.protocol.grpc.v1.TopicLayout;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
+import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,17 +35,19 @@ final class TopicLayouts {
         this.answering = answering;
     }
 
-    /** Depends only on the topic's metadata, so that all nodes with the same metadata agree on it. */
-    static long version(TopicImage topic) {
+    /** Depends only on the metadata, so that all nodes with the same metadata agree on it. */
+    static long version(TopicImage topic, MetadataImage image) {
         RoutingSettings routing = RoutingSettings.of(topic.config());
-        return 1
-                | Hashing.farmHashFingerprint64()
-                        .newHasher()
-                        .putInt(topic.partitions().size())
-                        .putUnencodedChars(topic.id() + "\n" + routing.by() + "\n" + routing.values() + "\n")
-                        .putUnencodedChars(topic.config().getOrDefault("max.message.bytes", ""))
-                        .hash()
-                        .asLong();
+        Hasher version = Hashing.farmHashFingerprint64()
+                .newHasher()
+                .putInt(topic.partitions().size())
+                .putUnencodedChars(topic.id() + "\n" + routing.by() + "\n" + routing.values() + "\n")
+                .putUnencodedChars(topic.config().getOrDefault("max.message.bytes", ""));
+        new TreeMap<>(image.nodeConfig()).forEach((node, config) -> {
+            String bytesMax = config.get("message.max.bytes");
+            if (bytesMax != null) version.putInt(node).putUnencodedChars(bytesMax);
+        });
+        return 1 | version.hash().asLong();
     }
 
     CompletionStage<TopicLayout> locate(LocateTopicRequest request) {
@@ -62,7 +66,7 @@ final class TopicLayouts {
     private TopicLayout layout(TopicImage topic, List<NewRecord> records, Optional<Long> producerId) {
         MetadataImage image = context.metadata().image();
         TopicLayout.Builder layout = TopicLayout.newBuilder()
-                .setVersion(version(topic))
+                .setVersion(version(topic, image))
                 .setBatchBytesMax(context.configs().of(topic).maxMessageBytes())
                 .setHasRoutingRule(!RoutingSettings.of(topic.config()).equals(RoutingSettings.DEFAULT))
                 .setRequiresSchemas(SchemaValidation.of(topic.config()) != null)

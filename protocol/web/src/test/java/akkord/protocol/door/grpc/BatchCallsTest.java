@@ -161,6 +161,16 @@ class BatchCallsTest extends DoorCalls {
     }
 
     @Test
+    void batchesThatWereSizedBeforeTheNodesLimitChangedAreRefusedForTheirLayout() {
+        long version = locate(topic("limited")).getVersion();
+        door.node.configureNodes(Map.of("message.max.bytes", "1000"));
+        assertThat(write(request("limited", 0, batch("a")).setLayoutVersion(version))
+                        .getError()
+                        .getReason())
+                .isEqualTo("INVALID_UPDATE_VERSION");
+    }
+
+    @Test
     void theNodeCompressesBatchesAndDecodesThoseThatTheReaderCannot() throws Exception {
         String value = "compressible ".repeat(100);
         write(request("packed", 0, batch(value)).setCompression(Compression.COMPRESSION_LZ4));

@@ -279,6 +279,17 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
         image = MetadataImage.of(image.version() + 1, "cluster-1", 1, nodes, image.topics(), Map.of());
     }
 
+    /** Replaces the dynamic settings for all nodes in the metadata. */
+    void configureNodes(Map<String, String> settings) {
+        image = MetadataImage.of(
+                image.version() + 1,
+                "cluster-1",
+                1,
+                image.nodes(),
+                image.topics(),
+                Map.of(LiveSettings.ALL_NODES, settings));
+    }
+
     /** Settings of a group, all there are. */
     void configure(String group, Map<String, String> settings) {
         groupConfig.put(group, settings);
