@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by `run`, after scale.sh: a start after kill -9 with very many partitions, each with a record. One round.
+# Sourced by `run`, after kafka-port.sh and scale.sh: a start after kill -9 with very many partitions, each with a record. One round.
 
 LARGE_TOPICS="${LARGE_TOPICS:-14}"
 LARGE_TOPIC_PARTITIONS=10000
@@ -13,7 +13,8 @@ large_start() {
   start_broker akkord
   for ((topic = 1; topic <= LARGE_TOPICS; topic++)); do
     say "large-start: topic $topic of $LARGE_TOPICS"
-    scale_partitions "many$topic" "$LARGE_TOPIC_PARTITIONS"
+    topic "many$topic" "$LARGE_TOPIC_PARTITIONS"
+    tool Touch "$AT" "many$topic" "$LARGE_TOPIC_PARTITIONS"
   done
   end 9 "$NODE"
   begin="$(date +%s%N)"
