@@ -68,7 +68,8 @@ public final class OpenTransactions {
             if (local != null) here.add(local);
             else if (leader != null)
                 elsewhere.put(leader, in.toBuilder().setOnlyHere(true).build());
-            else if (!in.getOnlyHere() || in.hasPartition()) leaders.partition(partition);
+            else if (!in.getOnlyHere() || in.hasPartition() || leaders.isOpening(partition))
+                leaders.partition(partition);
         }
         CompletionStage<List<OpenTransaction>> all = withTransactionalIds(here);
         for (Map.Entry<NodeImage, ListOpenTransactionsRequest> node : elsewhere.entrySet())

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
+import akkord.protocol.grpc.v1.ListOpenTransactionsResponse;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
+import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
 /** Calls to a node that serves while it opens its replicas. */
@@ -29,6 +32,21 @@ class UnopenedReplicasTest extends DoorCalls {
         assertThat(stream.next().getError().getMessage()).isEmpty();
         assertThat(door.node.partition("written", 1).view().highWatermark()).isOne();
         stream.halfClose();
+    }
+
+    @Test
+    void aListOfOpenTransactionsIsRefusedRatherThanIncomplete() {
+        create("listed", 1);
+        door.node.lookupsUntilOpen.put(new TopicPartition("listed", 0), Integer.MAX_VALUE);
+        var request = ListOpenTransactionsRequest.newBuilder()
+                .setTopic("listed")
+                .setOnlyHere(true)
+                .build();
+
+        Status refusal = door.refusal(
+                "akkord.v1.Transactions/ListOpen", request, ListOpenTransactionsResponse.getDefaultInstance());
+
+        assertThat(refusal.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     }
 
     @Test
