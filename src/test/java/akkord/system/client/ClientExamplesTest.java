@@ -57,9 +57,10 @@ class ClientExamplesTest {
                 .noneMatch(name -> name.matches("(akk|scala|kafka|logback|slf4j|jackson).*"));
         try (JarFile jar = new JarFile(jar().toFile())) {
             assertThat(jar.stream().filter(entry -> !entry.isDirectory()).map(JarEntry::getName))
-                    .allMatch(
-                            name -> name.matches(
-                                    "META-INF/.*|akkord/(client|sharding/client|protocol/grpc/v1|protocol/security/pem)/.*\\.class|.*/config/TextFile.class|.*package-info.class"));
+                    .allMatch(name -> name.matches(
+                            "META-INF/.*|akkord/(client|sharding/client|protocol/grpc/v1|protocol/security/pem)/.*\\.class|.*/config/TextFile.class|.*package-info.class"
+                                    + "|.*/(RecordBatch|PlainBatchBuilder|RecordParser|RecordHeader|Varint|PartitionHash"
+                                    + "|DamagedBatchException|BatchTooLargeException).class"));
         }
     }
 
