@@ -41,6 +41,7 @@ final class LeadersAcrossNodesTest {
 
     private static final String TOPIC = "paused";
     private static final int TIMEOUT_MILLIS = 120_000;
+    private static final int FAILOVER_GRACE_MILLIS = 1_500;
     private static final int TOPICS = 60;
     private static final int PARTITIONS = 4;
 
@@ -77,7 +78,7 @@ final class LeadersAcrossNodesTest {
     }
 
     @Test
-    void aLeaderThatWakesFromAPauseGivesOnlyRetriableErrors() throws IOException {
+    void aLeaderThatWakesFromAPauseGivesOnlyRetriableErrors() throws IOException, InterruptedException {
         RunningNode paused = cluster.node(3);
         RunningNode other = cluster.node(1);
         try (Wire listing = new Wire(paused);
@@ -88,6 +89,8 @@ final class LeadersAcrossNodesTest {
             RunningCluster.await("a first write", () -> write(writing) == Errors.NONE, paused);
             RunningCluster.signal(paused, "STOP");
             try {
+                // A successor can serve sooner, but only a pause this long stops writes with acks=1.
+                Thread.sleep(FAILOVER_GRACE_MILLIS);
                 RunningCluster.await("a write at the next leader", () -> write(successor) == Errors.NONE, other);
                 RunningCluster.await("another one", () -> write(successor) == Errors.NONE, other);
                 listing.send(latestOffsets(List.of(TOPIC), 1));

@@ -29,7 +29,7 @@ public interface LeaderLease {
      */
     boolean confirms(PartitionView view);
 
-    /** Whether the leader has gone unconfirmed for so long that it has probably been replaced, and must refuse writes. */
+    /** Whether the leader must refuse writes: it has been replaced, or has gone unconfirmed for so long that it probably has. */
     boolean hasExpired(PartitionView view);
 
     /** The retriable error that replaces a final response. */

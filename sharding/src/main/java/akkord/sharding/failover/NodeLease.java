@@ -46,9 +46,12 @@ public final class NodeLease implements LeaderLease {
 
     @Override
     public boolean hasExpired(PartitionView view) {
-        if (!isOlderThan(expiryMillis)) return false;
+        boolean isOver = isOlderThan(expiryMillis);
         PartitionImage decided = decided(view);
-        return decided == null || !isOnlyReplica(decided);
+        if (decided == null) return isOver;
+        // The image that renews the lease after a pause may name a successor, of which the replica learns later.
+        boolean isReplaced = decided.leaderEpoch() > view.leaderEpoch() && decided.leader() != view.leader();
+        return isReplaced || (isOver && !isOnlyReplica(decided));
     }
 
     private boolean isOlderThan(long millis) {

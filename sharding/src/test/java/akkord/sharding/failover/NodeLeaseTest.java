@@ -107,6 +107,19 @@ class NodeLeaseTest {
     }
 
     @Test
+    void aReplicaRefusesWritesOnceTheMetadataNamesItsSuccessor() {
+        image = image(2, 1);
+        answer(2, nowMillis, 2);
+        assertThat(lease.hasExpired(REPLICATED)).isTrue();
+    }
+
+    @Test
+    void aNewEpochOfTheSameLeaderRefusesNoWrites() {
+        image = image(2, 1, 1);
+        assertThat(lease.hasExpired(REPLICATED)).isFalse();
+    }
+
+    @Test
     void metadataThatChangesConstantlyDoesNotEndTheLease() {
         for (int version = 2; version < 20; version++) {
             nowMillis += PULSE.toMillis();
@@ -146,8 +159,12 @@ class NodeLeaseTest {
     }
 
     private static MetadataImage image(long version, int leaderEpoch) {
+        return image(version, 1 + leaderEpoch, leaderEpoch);
+    }
+
+    private static MetadataImage image(long version, int leader, int leaderEpoch) {
         List<PartitionImage> partitions = List.of(
-                new PartitionImage(1 + leaderEpoch, leaderEpoch, 0, List.of(1, 2, 3), List.of(1, 2, 3)),
+                new PartitionImage(leader, leaderEpoch, 0, List.of(1, 2, 3), List.of(1, 2, 3)),
                 new PartitionImage(1, 0, 0, List.of(1), List.of(1)));
         return MetadataImage.of(
                 version,
