@@ -19,7 +19,7 @@ send_and_upload() { # topic; prints MB a second of the send alone
 }
 
 tiers() {
-  local round reader store
+  local round reader store persistence
   build_kafka
   for ((round = 1; round <= ROUNDS; round++)); do
     say "tiers: round $round of $ROUNDS"
@@ -56,7 +56,10 @@ tiers() {
   result "there and back, 99 %" ms "$WORK/tiers-p99"
   result "  while a consumer reads from the store" ms "$WORK/tiers-p99-beside"
   [ "$TIER_SEGMENTS_EACH" != 0 ] || return 0
-  "$JAVA" -Xmx320m -Xmn32m -XX:+UseParallelGC -cp "$AKKORD_CP" RemoteSegments "$WORK/segments" "$TIER_PARTITIONS" "$TIER_SEGMENTS_EACH" 2>>"$WORK/tools.log" |
+  # A node needs akkord-persistence before the jars of Ratis, and a wildcard has no order.
+  persistence=("$HOME_OF_AKKORD"/sharding/target/lib/akkord-persistence-*.jar)
+  "$JAVA" -Xmx320m -Xmn32m -XX:+UseParallelGC -cp "${persistence[0]}:$AKKORD_CP" \
+    RemoteSegments "$WORK/segments" "$TIER_PARTITIONS" "$TIER_SEGMENTS_EACH" 2>>"$WORK/tools.log" |
     awk -v to="$WORK/tiers-heap" '/^heap/ { print $2 >(to "-before"); print $3 >(to "-loaded"); print $4 >(to "-idle") }'
   result "live heap with $TIER_PARTITIONS partitions" MiB "$WORK/tiers-heap-before"
   result "  with $TIER_SEGMENTS_EACH remote segments each" MiB "$WORK/tiers-heap-loaded"
