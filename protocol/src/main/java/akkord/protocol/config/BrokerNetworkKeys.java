@@ -174,8 +174,8 @@ final class BrokerNetworkKeys {
             key(
                             "replica.socket.receive.buffer.bytes",
                             INT,
-                            "65536",
-                            "Size in bytes of the receive buffer of a follower's socket.")
+                            "-1",
+                            "Size of a follower's receive buffer in bytes; -1 lets the system fit it to the connection.")
                     .atLeast(-1)
                     .inEffect(),
             key(
