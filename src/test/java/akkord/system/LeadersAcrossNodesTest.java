@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -41,7 +42,7 @@ final class LeadersAcrossNodesTest {
 
     private static final String TOPIC = "paused";
     private static final int TIMEOUT_MILLIS = 120_000;
-    private static final int FAILOVER_GRACE_MILLIS = 1_500;
+    private static final Duration FAILOVER_GRACE = Duration.ofMillis(1_500);
     private static final int TOPICS = 60;
     private static final int PARTITIONS = 4;
 
@@ -78,7 +79,7 @@ final class LeadersAcrossNodesTest {
     }
 
     @Test
-    void aLeaderThatWakesFromAPauseGivesOnlyRetriableErrors() throws IOException, InterruptedException {
+    void aLeaderThatWakesFromAPauseGivesOnlyRetriableErrors() throws IOException {
         RunningNode paused = cluster.node(3);
         RunningNode other = cluster.node(1);
         try (Wire listing = new Wire(paused);
@@ -90,7 +91,9 @@ final class LeadersAcrossNodesTest {
             RunningCluster.signal(paused, "STOP");
             try {
                 // A successor can serve sooner, but only a pause this long stops writes with acks=1.
-                Thread.sleep(FAILOVER_GRACE_MILLIS);
+                long graceEndNanos =
+                        System.nanoTime() + FAILOVER_GRACE.plusMillis(1).toNanos();
+                RunningCluster.await("the end of the grace period", () -> System.nanoTime() - graceEndNanos > 0);
                 RunningCluster.await("a write at the next leader", () -> write(successor) == Errors.NONE, other);
                 RunningCluster.await("another one", () -> write(successor) == Errors.NONE, other);
                 listing.send(latestOffsets(List.of(TOPIC), 1));
