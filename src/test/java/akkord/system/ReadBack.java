@@ -2,6 +2,7 @@ package akkord.system;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +14,8 @@ final class ReadBack {
 
     /** That a long has for certain. */
     private static final int DIGITS_MAX = 18;
+
+    private static final int QUOTED_BYTES_MAX = 200;
 
     private final Corpus corpus;
     private final Ledger ledger;
@@ -100,8 +103,10 @@ final class ReadBack {
             return;
         }
         if (!corpus.lineEquals(promised, line, from, length - from))
-            throw new AssertionError("offset " + offset + " of partition " + partition + " is not line " + promised
-                    + " of the corpus, as was acknowledged, but: " + ascii(from, Math.min(length, from + 200)));
+            throw new AssertionError("offset " + offset + " of partition " + partition + " was acknowledged for line "
+                    + promised + " of the corpus, "
+                    + quoted(corpus.bytes(), corpus.start(promised), corpus.length(promised))
+                    + ", but has " + quoted(line, from, length - from));
         checksums[partition].update(line, from, length - from);
         kept[partition]++;
     }
@@ -114,18 +119,20 @@ final class ReadBack {
 
     /** Some millions of lines are read: no string is made of each. */
     private long number(int from, int to) {
-        if (from == to || to - from > DIGITS_MAX) throw new AssertionError("no number: " + ascii(from, to));
+        if (from == to || to - from > DIGITS_MAX)
+            throw new AssertionError("no number: " + quoted(line, from, to - from));
         long number = 0;
         for (int at = from; at < to; at++) {
             int digit = line[at] - '0';
-            if (digit < 0 || digit > 9) throw new AssertionError("no number: " + ascii(from, to));
+            if (digit < 0 || digit > 9) throw new AssertionError("no number: " + quoted(line, from, to - from));
             number = number * 10 + digit;
         }
         return number;
     }
 
-    private String ascii(int from, int to) {
-        return new String(line, from, to - from, java.nio.charset.StandardCharsets.ISO_8859_1);
+    private static String quoted(byte[] bytes, int from, int length) {
+        String start = new String(bytes, from, Math.min(length, QUOTED_BYTES_MAX), StandardCharsets.ISO_8859_1);
+        return "'" + start.replace("\r", "\\r") + "' (" + length + " bytes)";
     }
 
     /** Promised records that were there. */

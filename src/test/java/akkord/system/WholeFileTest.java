@@ -104,13 +104,23 @@ class WholeFileTest {
                 .succeeded();
     }
 
-    /** Sends every open line; at {@code killAfter} bytes sent the node dies, and the command fails. */
+    /**
+     * Sends every open line; at {@code killAfter} bytes sent the node dies, and the command fails. The first open line may be in a file
+     * with Windows line endings, so without {@code --binary} the command would drop the carriage returns.
+     */
     private void produceUntilKilled(RunningNode node, Ledger ledger, long killAfter) throws Exception {
         Path report = folder.resolve("acked.txt");
         Files.deleteIfExists(report);
         int[] open = ledger.open();
         Process produce = Akkord.command(List.of(
-                        "produce", "lines", "--quiet", "--report-acked", report.toString(), "--server", node.server()))
+                        "produce",
+                        "lines",
+                        "--binary",
+                        "--quiet",
+                        "--report-acked",
+                        report.toString(),
+                        "--server",
+                        node.server()))
                 .start();
         CompletableFuture<String> out = Akkord.drained(produce.getInputStream());
         CompletableFuture<String> err = Akkord.drained(produce.getErrorStream());
