@@ -290,6 +290,48 @@ class MqttTest {
     }
 
     @Test
+    void aMessageThatIsRetainedAfterTheSubAckComesOnceAndInOrderWhileOlderOnesAreStillDue() {
+        MqttSocket publisher = connect(client(""))
+                .publish("due/a", "a1", 2, true)
+                .publish("due/b", "b1", 2, true)
+                .publish("due/c", "c1", 2, true);
+        Options oneAtATime =
+                client("unhurried").persistent().with(Bytes.of(0x21).two(1));
+        connect(oneAtATime).subscribe("due/#", 2).disconnect();
+        publisher
+                .publish("due/a", "a2", 2, true)
+                .publish("due/c", "c2", 2, true)
+                .publish("due/c", "c3", 2, true)
+                .publish("due/d", "d1", 2, true);
+
+        MqttSocket returned = connect(oneAtATime);
+        Packet replaced = returned.read();
+        assertThat(replaced.type).as("%s", replaced).isEqualTo(PUBREL);
+        returned.acknowledge(PUBCOMP, replaced.id);
+
+        assertThat(returned.take(5))
+                .extracting(each -> each.payload, Packet::isRetained)
+                .containsExactly(
+                        tuple("b1", true),
+                        tuple("a2", false),
+                        tuple("c2", false),
+                        tuple("c3", false),
+                        tuple("d1", false));
+    }
+
+    @Test
+    void aClientThatLeavesAtItsSubAckGetsLaterRetainedMessagesOnce() {
+        MqttSocket publisher = connect(client(""));
+        for (int round = 0; round < 20; round++) {
+            String topic = "hasty/" + round;
+            connect(client(topic).persistent()).subscribe(topic, 2).close();
+            publisher.publish(topic, "first", 2, true).publish(topic, "second", 2, true);
+
+            assertThat(connect(client(topic).persistent()).payloads(2)).containsExactly("first", "second");
+        }
+    }
+
+    @Test
     void aRetainedMessageAboveTheLimitIsRefusedAndNoneIsDropped() {
         MqttSocket client = connect(client("")).publish("full/first", "first", 1, true);
         int stored = 0;

@@ -21,6 +21,7 @@ import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -96,10 +97,8 @@ public final class MessageLog {
                 partition, List.of(PublisherOrder.after(predecessors, MessageRecords.record(message))), lane, done);
     }
 
-    public void retain(Message message, Lane lane, Consumer<Outcome> done) {
-        NewRecord record = MessageRecords.record(message);
-        if (message.payload().isEmpty())
-            record = NewRecord.newBuilder().setKey(record.getKey()).build();
+    public void retain(Message message, OptionalLong sentAt, Lane lane, Consumer<Outcome> done) {
+        NewRecord record = MessageRecords.retainedRecord(message, sentAt);
         writers.write(new TopicPartition(MqttTopics.RETAINED, 0), List.of(record), lane, done);
     }
 
@@ -135,7 +134,7 @@ public final class MessageLog {
         Runnable append = () -> append(will, partitionOf(will), List.of(), lane, done);
         if (!will.retain()) append.run();
         else
-            retain(will, lane, retained -> {
+            retain(will, OptionalLong.empty(), lane, retained -> {
                 if (retained instanceof Outcome.Unknown) done.accept(retained);
                 else append.run();
             });

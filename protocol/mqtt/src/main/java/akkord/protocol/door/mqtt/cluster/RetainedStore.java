@@ -6,6 +6,7 @@ import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
@@ -23,6 +24,7 @@ public final class RetainedStore implements TopicFollower.Listener {
     private final RetainedMessages messages = new RetainedMessages();
     private final long bytesMax;
     private volatile @Nullable TopicFollower follower;
+    private volatile long endOffset;
 
     RetainedStore(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -30,6 +32,11 @@ public final class RetainedStore implements TopicFollower.Listener {
 
     public RetainedMessages messages() {
         return messages;
+    }
+
+    /** The offset up to which this node has read. */
+    public long endOffset() {
+        return endOffset;
     }
 
     /** Completes when this node has all retained messages that are committed now. */
@@ -40,8 +47,9 @@ public final class RetainedStore implements TopicFollower.Listener {
     /** At the limit a message is refused, never dropped. One that replaces a message of at least its size is always accepted. */
     public @Nullable Reason refusal(Message message) {
         if (message.payload().isEmpty() || messages.bytes() + message.weight() <= bytesMax) return null;
-        Message replaced = messages.get(message.topic());
-        long growth = message.weight() - (replaced == null ? 0 : replaced.weight());
+        RetainedMessage replaced = messages.get(message.topic());
+        long growth =
+                message.weight() - (replaced == null ? 0 : replaced.message().weight());
         if (growth <= 0 || messages.bytes() + growth <= bytesMax) return null;
         return new Reason(
                 ReasonCode.QUOTA_EXCEEDED,
@@ -66,13 +74,16 @@ public final class RetainedStore implements TopicFollower.Listener {
             messages.set(
                     message.hasExpired(nowMillis)
                             ? MessageRecords.message(topic, ByteString.EMPTY, List.of())
-                            : message);
+                            : message,
+                    MessageRecords.sentAt(record));
         }
+        endOffset = nextOffset;
     }
 
     @Override
     public void deleted(TopicId topic) {
         messages.clear();
+        endOffset = 0;
     }
 
     void start(SharedReader reader) {

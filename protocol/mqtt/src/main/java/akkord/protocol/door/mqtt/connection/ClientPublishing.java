@@ -10,6 +10,7 @@ import akkord.protocol.door.mqtt.session.Publishing;
 import akkord.protocol.grpc.v1.MqttSlot;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +43,8 @@ final class ClientPublishing implements Publishing {
     }
 
     @Override
-    public void retain(Message message, Consumer<Outcome> done) {
-        broker.log().retain(message, lane, onLoop(done));
+    public void retain(Message message, OptionalLong sentAt, Consumer<Outcome> done) {
+        broker.log().retain(message, sentAt, lane, onLoop(done));
     }
 
     @Override
@@ -57,6 +58,12 @@ final class ClientPublishing implements Publishing {
 
     @Override
     public void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done) {
+        if (message.retain())
+            broker.retained().sync().thenRunAsync(() -> reserveNumbers(message, packetId, done), loop);
+        else reserveNumbers(message, packetId, done);
+    }
+
+    private void reserveNumbers(Message message, int packetId, Consumer<@Nullable MqttSlot> done) {
         if (producerId != NO_PRODUCER) {
             MqttSlot slot = slot(message, packetId);
             loop.execute(() -> done.accept(slot));
@@ -110,6 +117,7 @@ final class ClientPublishing implements Publishing {
                 .setPartition(partition.partition())
                 .setProducerId(producerId)
                 .setSequence(nextSequences.getOrDefault(partition, 0))
+                .setRetainedEnd(message.retain() ? broker.retained().endOffset() : 0)
                 .build();
     }
 

@@ -7,6 +7,7 @@ import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.session.Subscribing;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.services.fanout.Subscriber;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.queue.Queues;
@@ -65,6 +66,11 @@ final class ClientSubscribing implements Subscribing {
     @Override
     public void syncRetained(Runnable done) {
         broker.retained().sync().thenRunAsync(done, loop);
+    }
+
+    @Override
+    public long retainedEnd() {
+        return broker.retained().endOffset();
     }
 
     @Override
@@ -146,12 +152,12 @@ final class ClientSubscribing implements Subscribing {
     }
 
     @Override
-    public @Nullable Message retained(String topic) {
+    public @Nullable RetainedMessage retained(String topic) {
         return broker.retained().messages().get(topic);
     }
 
     @Override
-    public @Nullable Message nextRetained(String filter, String after) {
+    public @Nullable RetainedMessage nextRetained(String filter, String after) {
         return broker.retained().messages().next(filter, after);
     }
 

@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,12 @@ public final class MessageRecords {
 
     /** The header that orders a message after those in other partitions. */
     public static final String AFTER = "mqtt-after";
+
+    /**
+     * In the topic of retained messages, the offset at which a QoS 2 message was first sent. If its publisher resends it, the message is
+     * retained again but not appended again, so the record's own offset would make it look newer than it is.
+     */
+    private static final String SENT_AT = "mqtt-sent-at";
 
     private static final String OWN_PREFIX = "mqtt-";
     private static final String QOS = "mqtt-qos";
@@ -69,6 +76,27 @@ public final class MessageRecords {
         return record.build();
     }
 
+    /** The record for the topic of retained messages. It has no value if it removes the topic's message. */
+    public static NewRecord retainedRecord(Message message, OptionalLong sentAt) {
+        if (message.payload().isEmpty())
+            return NewRecord.newBuilder().setKey(copyFromUtf8(message.topic())).build();
+        if (sentAt.isEmpty()) return record(message);
+        return record(message).toBuilder()
+                .addHeaders(header(SENT_AT, copyFromUtf8(Long.toString(sentAt.getAsLong()))))
+                .build();
+    }
+
+    /** The offset that dates a record of the topic of retained messages. After a restore, the header may be above the record's own. */
+    public static long sentAt(FetchedRecord retained) {
+        for (Header header : retained.getHeadersList()) {
+            Long sentAt = header.getName().equals(SENT_AT)
+                    ? Longs.tryParse(header.getValue().toStringUtf8())
+                    : null;
+            if (sentAt != null) return Math.min(sentAt, retained.getOffset());
+        }
+        return retained.getOffset();
+    }
+
     /** A record's MQTT topic: its key or, if that is no valid topic name, the name of the topic that stores it. */
     public static String topic(String storedIn, ByteString recordKey) {
         String key = text(recordKey);
@@ -108,7 +136,7 @@ public final class MessageRecords {
                             Math.min(MessageHeaders.NUMBER_MAX, Objects.requireNonNullElse(Longs.tryParse(value), 0L)));
                 case MessageHeaders.CONTENT_TYPE -> contentType = value;
                 case MessageHeaders.REPLY_TO -> responseTopic = TopicFilters.isName(value) ? value : null;
-                case MessageHeaders.CORRELATION_ID, AFTER -> {}
+                case MessageHeaders.CORRELATION_ID, AFTER, SENT_AT -> {}
                 default -> {
                     String own = text(copyFromUtf8(name.startsWith(ESCAPE) ? name.substring(ESCAPE.length()) : name));
                     if (own != null) user.add(new UserProperty(own, value));

@@ -6,6 +6,7 @@ import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.packet.ServerPacket;
 import akkord.protocol.door.mqtt.packet.ServerPacket.Publish;
 import akkord.protocol.door.mqtt.session.Delivery.WithMessage;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.grpc.v1.MqttInFlight;
 import akkord.protocol.grpc.v1.MqttSession;
 import akkord.protocol.services.fanout.core.SmallMaps;
@@ -123,12 +124,16 @@ final class Deliveries {
             isReading = true;
             parts.subscribing().syncRetained(() -> {
                 isReading = false;
-                Message message = parts.subscribing().retained(retained.topic());
-                boolean isAllowed = message != null && parts.subscribing().mayReceive(message, null);
-                if (unsent.contains(packetId)) resend(packetId, delivery, isAllowed ? message : null);
+                if (unsent.contains(packetId)) resend(packetId, delivery, retainedToResend(retained, delivery.qos()));
                 parts.advance().run();
             });
         } else release(packetId);
+    }
+
+    private @Nullable Message retainedToResend(Delivery.Retained source, int qos) {
+        RetainedMessage present = parts.subscribing().retained(source.topic());
+        if (present == null || source.comesFromLog(present, qos)) return null;
+        return parts.subscribing().mayReceive(present.message(), null) ? present.message() : null;
     }
 
     /** If the message cannot be sent again, the client may still hold its QoS 2 id, which only PUBREL frees. */

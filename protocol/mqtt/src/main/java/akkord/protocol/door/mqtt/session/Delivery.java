@@ -3,6 +3,7 @@ package akkord.protocol.door.mqtt.session;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.state.Offsets;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.grpc.v1.MqttInFlight;
 import java.util.List;
 
@@ -18,7 +19,18 @@ record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source s
 
     record Logged(TopicIdPartition partition, long offset) implements Source {}
 
-    record Retained(String topic) implements Source {}
+    /** @param end the {@link Subscription#retainedEnd} of the message's subscription */
+    record Retained(String topic, long end) implements Source {
+
+        /**
+         * Whether the topic's message was published after the SUBACK. It then comes from the log, behind its publisher's earlier
+         * messages, and the retained copy would double it and overtake those. At QoS 0 the log's copy may be left out.
+         */
+        boolean comesFromLog(RetainedMessage retained, int subscribedQos) {
+            return retained.offset() >= end
+                    && Math.min(subscribedQos, retained.message().qos()) > 0;
+        }
+    }
 
     /** Never stored: the subscription's queue delivers the message again. */
     record Shared(Runnable acknowledge) implements Source {}
@@ -32,7 +44,10 @@ record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source s
                         new Logged(
                                 Offsets.partition(stored.getRecord()),
                                 stored.getRecord().getOffset());
-                    case RETAINED_TOPIC -> new Retained(stored.getRetainedTopic());
+                    case RETAINED_TOPIC ->
+                        new Retained(
+                                stored.getRetainedTopic(),
+                                stored.hasRetainedEnd() ? stored.getRetainedEnd() : Subscription.UNKNOWN_END);
                     case SOURCE_NOT_SET -> new Released();
                 };
         return new Delivery(stored.getQos(), stored.getRetain(), stored.getSubscriptionIdentifiersList(), source);
@@ -45,7 +60,8 @@ record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source s
                 .setRetain(retain)
                 .addAllSubscriptionIdentifiers(subscriptionIds);
         if (source instanceof Logged logged) stored.setRecord(Offsets.stored(logged.partition(), logged.offset()));
-        if (source instanceof Retained retained) stored.setRetainedTopic(retained.topic());
+        if (source instanceof Retained retained)
+            stored.setRetainedTopic(retained.topic()).setRetainedEnd(retained.end());
         return stored.build();
     }
 

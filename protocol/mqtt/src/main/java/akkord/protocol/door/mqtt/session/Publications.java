@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -196,8 +197,10 @@ final class Publications {
 
     private void retain(Publication publication) {
         publication.stage = publication.message.retain() ? Stage.RETAINING : Stage.READY;
+        OptionalLong sentAt =
+                publication.slot == null ? OptionalLong.empty() : OptionalLong.of(publication.slot.getRetainedEnd());
         if (publication.message.retain())
-            parts.publishing().retain(publication.message, outcome -> {
+            parts.publishing().retain(publication.message, sentAt, outcome -> {
                 if (outcome instanceof Outcome.Written) publication.stage = Stage.READY;
                 else finish(publication, outcome);
                 parts.advance().run();

@@ -3,6 +3,7 @@ package akkord.protocol.door.mqtt.session;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.grpc.v1.MqttSlot;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +14,20 @@ public interface Publishing {
     @Nullable
     Reason refusal(Message message);
 
-    /** Stores the message as its topic's retained message, after those of earlier calls. */
-    void retain(Message message, Consumer<Outcome> done);
+    /**
+     * Stores the message as its topic's retained message, after those of earlier calls.
+     *
+     * @param sentAt the retained end of the message's slot, if it has one
+     */
+    void retain(Message message, OptionalLong sentAt, Consumer<Outcome> done);
 
     /** Appends the message to its topic, after those of earlier calls. */
     void append(Message message, Consumer<Outcome> done);
 
-    /** Gives the numbers for {@link #appendOnce}, or null if there are none now. A slot is used before the next is reserved. */
+    /**
+     * Gives the numbers for {@link #appendOnce}, or null if there are none now. A slot is used before the next is reserved. That of a
+     * retained message has an end of the retained messages that includes all that are committed now.
+     */
     void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done);
 
     /** Appends the message unless this or another node has appended one with the same slot. */

@@ -134,9 +134,7 @@ final class Requests {
             isSubscribing = true;
             parts.subscribing().syncHeads(() -> {
                 if (!isSubscribing) return;
-                isSubscribing = false;
-                waiting.remove();
-                subscriptions.subscribe(subscribe);
+                subscriptions.subscribe(subscribe, this::onSubscribed);
                 parts.advance().run();
             });
             return false;
@@ -144,6 +142,12 @@ final class Requests {
         waiting.remove();
         if (request instanceof ClientPacket.Unsubscribe unsubscribe) subscriptions.unsubscribe(unsubscribe);
         return true;
+    }
+
+    private void onSubscribed() {
+        if (!isSubscribing) return;
+        isSubscribing = false;
+        waiting.remove();
     }
 
     private boolean start(Publish publish) {

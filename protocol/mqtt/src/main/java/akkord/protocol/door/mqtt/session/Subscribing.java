@@ -3,6 +3,7 @@ package akkord.protocol.door.mqtt.session;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.services.fanout.core.Match;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ public interface Subscribing {
     /** Waits until this node has all retained messages that are committed now. */
     void syncRetained(Runnable done);
 
+    /** The offset up to which this node has read the retained messages. */
+    long retainedEnd();
+
     /** The offsets up to which this node has read. */
     Map<TopicIdPartition, Long> heads();
 
@@ -56,11 +60,11 @@ public interface Subscribing {
     void read(TopicIdPartition partition, long offset, Consumer<@Nullable Message> done);
 
     @Nullable
-    Message retained(String topic);
+    RetainedMessage retained(String topic);
 
     /** The next retained message that matches, in a fixed order of topics. @param after empty for the first */
     @Nullable
-    Message nextRetained(String filter, String after);
+    RetainedMessage nextRetained(String filter, String after);
 
     void close();
 }

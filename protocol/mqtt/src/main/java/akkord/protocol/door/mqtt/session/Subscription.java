@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** One topic filter of a session, with its options. */
 final class Subscription {
 
+    /** A {@link #retainedEnd} that is not known yet, and excludes no message. */
+    static final long UNKNOWN_END = Long.MAX_VALUE;
+
     final String filter;
     final int qos;
     final boolean noLocal;
@@ -26,6 +29,9 @@ final class Subscription {
     @Nullable
     String retainedAfter;
 
+    /** The end of the topic of retained messages at the SUBACK. Used only while retained messages are due. */
+    long retainedEnd;
+
     Subscription(MqttStoredSubscription stored) {
         filter = stored.getFilter();
         qos = stored.getQos();
@@ -34,6 +40,7 @@ final class Subscription {
         identifiers = stored.getIdentifier() == 0 ? List.of() : List.of(stored.getIdentifier());
         start = Map.copyOf(Offsets.of(stored.getStartList()));
         retainedAfter = stored.hasRetainedAfter() ? stored.getRetainedAfter() : null;
+        retainedEnd = stored.hasRetainedEnd() ? stored.getRetainedEnd() : UNKNOWN_END;
     }
 
     boolean isShared() {
@@ -49,6 +56,7 @@ final class Subscription {
                 .setIdentifier(identifiers.isEmpty() ? 0 : identifiers.get(0))
                 .addAllStart(Offsets.stored(start));
         if (retainedAfter != null) stored.setRetainedAfter(retainedAfter);
+        if (retainedAfter != null && retainedEnd != UNKNOWN_END) stored.setRetainedEnd(retainedEnd);
         return stored.build();
     }
 }

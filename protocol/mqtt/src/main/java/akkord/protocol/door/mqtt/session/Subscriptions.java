@@ -13,6 +13,7 @@ import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.session.Delivery.WithMessage;
 import akkord.protocol.door.mqtt.session.Subscribing.SharedDelivery;
 import akkord.protocol.door.mqtt.state.Offsets;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.grpc.v1.MqttSession;
 import akkord.protocol.grpc.v1.MqttStoredSubscription;
 import akkord.protocol.services.fanout.core.Match;
@@ -73,7 +74,7 @@ final class Subscriptions {
     void start() {
         for (Subscription subscription : byFilter.values())
             if (subscription.isShared()) source.add(subscription.filter);
-        if (retainedDue != null) syncRetained();
+        syncRetained(() -> {});
     }
 
     void store(MqttSession.Builder stored) {
@@ -99,28 +100,32 @@ final class Subscriptions {
 
     /**
      * Call once the heads are synced. The filters are added before the retained messages are synced, and a publisher retains a message
-     * before it appends it, so the subscriber gets the newest message of each topic in at least one of the two ways.
+     * before it appends it, so the subscriber gets the newest message of each topic in at least one of the two ways. SUBACK waits for
+     * that sync, so a message that is published after it comes only from the log.
+     *
+     * @param done runs when SUBACK is in the outbox, perhaps inside this call
      */
-    void subscribe(ClientPacket.Subscribe packet) {
+    void subscribe(ClientPacket.Subscribe packet, Runnable done) {
         Map<TopicIdPartition, Long> heads = source.heads();
         Map<TopicIdPartition, Long> start = beyond(heads, source.position());
         List<ReasonCode> codes = new ArrayList<>();
         Reason firstRefusal = null;
-        boolean hasShared = false;
         for (Filter filter : packet.filters()) {
             Reason refusal = refusal(filter.text());
             boolean isShared = TopicFilters.isShared(filter.text());
             codes.add(refusal != null ? refusal.code() : add(filter, packet.identifier(), isShared ? heads : start));
             if (firstRefusal == null) firstRefusal = refusal;
-            hasShared |= isShared;
         }
         if (firstRefusal != null) parts.link().log(firstRefusal);
-        if (retainedDue != null) syncRetained();
         ServerPacket ack =
                 new ServerPacket.SubAck(packet.packetId(), codes, firstRefusal == null ? "" : firstRefusal.text());
-        // The node that fills a shared subscription's queue learns of its members from their checkpoints.
-        if (hasShared) parts.outbox().sendWhenStored(ack);
-        else acknowledge(ack);
+        boolean hasShared = packet.filters().stream().anyMatch(filter -> TopicFilters.isShared(filter.text()));
+        syncRetained(() -> {
+            // The node that fills a shared subscription's queue learns of its members from their checkpoints.
+            if (hasShared) parts.outbox().sendWhenStored(ack);
+            else acknowledge(ack);
+            done.run();
+        });
     }
 
     void unsubscribe(ClientPacket.Unsubscribe packet) {
@@ -152,18 +157,22 @@ final class Subscriptions {
         while (retainedDue != null) {
             Subscription subscription = byFilter.get(retainedDue.element());
             String after = subscription == null ? null : subscription.retainedAfter;
-            Message message = after == null ? null : source.nextRetained(retainedDue.element(), after);
-            if (subscription != null) subscription.retainedAfter = message == null ? null : message.topic();
-            if (subscription == null || message == null) {
+            RetainedMessage next = after == null ? null : source.nextRetained(retainedDue.element(), after);
+            if (subscription != null)
+                subscription.retainedAfter =
+                        next == null ? null : next.message().topic();
+            if (subscription == null || next == null) {
                 retainedDue.remove();
                 if (retainedDue.isEmpty()) retainedDue = null;
                 if (parts.outbox().isPersistent()) parts.outbox().checkpointSoon();
-            } else if (isWanted(message, null) && !(subscription.noLocal && isOwn(message))) {
-                int qos = Math.min(subscription.qos, message.qos());
-                return new WithMessage(
-                        new Delivery(qos, true, subscription.identifiers, new Delivery.Retained(message.topic())),
-                        message);
+                continue;
             }
+            Message message = next.message();
+            Delivery.Retained retained = new Delivery.Retained(message.topic(), subscription.retainedEnd);
+            if (retained.comesFromLog(next, subscription.qos) || (subscription.noLocal && isOwn(message))) continue;
+            int qos = Math.min(subscription.qos, message.qos());
+            if (isWanted(message, null))
+                return new WithMessage(new Delivery(qos, true, subscription.identifiers, retained), message);
         }
         return null;
     }
@@ -244,7 +253,10 @@ final class Subscriptions {
         boolean wantsRetained = filter.retainHandling() == RetainHandling.ALWAYS
                 || (filter.retainHandling() == RetainHandling.IF_NEW && replaced == null);
         if (wantsRetained && !isShared) subscription.retainedAfter = "";
-        else if (replaced != null) subscription.retainedAfter = replaced.retainedAfter;
+        else if (replaced != null) {
+            subscription.retainedAfter = replaced.retainedAfter;
+            subscription.retainedEnd = replaced.retainedEnd;
+        }
         put(subscription);
         if (replaced == null) source.add(filter.text());
         return ReasonCode.granted(subscription.qos);
@@ -262,10 +274,20 @@ final class Subscriptions {
         retainedDue.add(subscription.filter);
     }
 
-    private void syncRetained() {
+    /** Runs {@code done} at once if no retained messages are due. */
+    private void syncRetained(Runnable done) {
+        if (retainedDue == null) {
+            done.run();
+            return;
+        }
+        List<Subscription> added = byFilter.values().stream()
+                .filter(each -> each.retainedAfter != null && each.retainedEnd == Subscription.UNKNOWN_END)
+                .toList();
         retainedSyncs++;
         source.syncRetained(() -> {
             retainedSyncs--;
+            for (Subscription each : added) each.retainedEnd = Math.min(each.retainedEnd, source.retainedEnd());
+            done.run();
             parts.advance().run();
         });
     }

@@ -80,7 +80,10 @@ public final class RestoredState {
         return records;
     }
 
-    /** Drops the packet ids of the client's QoS 2 messages: it may have released them since, and will use them for new messages. */
+    /**
+     * Drops the packet ids of the client's QoS 2 messages: it may have released them since, and will use them for new messages. Also
+     * drops the offsets of retained messages, which may be restored separately or not at all.
+     */
     private static MqttSession translated(MqttSession former, UnaryOperator<MqttOffset> translation) {
         MqttSession.Builder session = former.toBuilder()
                 .clearReceived()
@@ -90,10 +93,12 @@ public final class RestoredState {
                 .clearPosition()
                 .addAllPosition(translated(former.getPositionList(), translation));
         for (MqttStoredSubscription each : former.getSubscriptionsList())
-            session.addSubscriptions(
-                    each.toBuilder().clearStart().addAllStart(translated(each.getStartList(), translation)));
+            session.addSubscriptions(each.toBuilder()
+                    .clearRetainedEnd()
+                    .clearStart()
+                    .addAllStart(translated(each.getStartList(), translation)));
         for (MqttInFlight each : former.getInFlightList()) {
-            if (!each.hasRecord()) session.addInFlight(each);
+            if (!each.hasRecord()) session.addInFlight(each.toBuilder().clearRetainedEnd());
             else if (exists(each.getRecord(), translation))
                 session.addInFlight(each.toBuilder().setRecord(translation.apply(each.getRecord())));
             else if (each.getQos() == 2) session.addInFlight(each.toBuilder().clearRecord());

@@ -26,26 +26,27 @@ public final class RetainedMessages {
     /** One level below a prefix. @param message null if only deeper topics have one */
     public record Level(String name, @Nullable Message message, boolean hasChildren) {}
 
-    private final NavigableMap<String, Message> byKey = new ConcurrentSkipListMap<>();
+    private final NavigableMap<String, RetainedMessage> byKey = new ConcurrentSkipListMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger count = new AtomicInteger();
 
     /** A message with an empty payload removes the topic's retained message. */
-    public void set(Message message) {
+    public void set(Message message, long offset) {
         String key = key(message.topic());
+        RetainedMessage next = new RetainedMessage(message, offset);
         boolean removes = message.payload().isEmpty();
-        account(removes ? byKey.remove(key) : byKey.put(key, message), -1);
-        if (!removes) account(message, 1);
+        account(removes ? byKey.remove(key) : byKey.put(key, next), -1);
+        if (!removes) account(next, 1);
     }
 
-    public @Nullable Message get(String topic) {
+    public @Nullable RetainedMessage get(String topic) {
         return byKey.get(key(topic));
     }
 
     /** The first message that matches the filter, after the topic {@code after}; from the beginning if that is empty. */
-    public @Nullable Message next(String filter, String after) {
+    public @Nullable RetainedMessage next(String filter, String after) {
         List<String> levels = TopicFilters.levels(filter);
-        Map.Entry<String, Message> entry = byKey.higherEntry(key(after));
+        Map.Entry<String, RetainedMessage> entry = byKey.higherEntry(key(after));
         while (entry != null) {
             String seek = skip(levels, entry.getKey());
             if (seek == null) return entry.getValue();
@@ -62,16 +63,19 @@ public final class RetainedMessages {
         while (key != null && key.startsWith(start) && levels.size() < most) {
             String own = key.substring(0, levelEnd(key, start.length()));
             String child = byKey.higherKey(own);
+            RetainedMessage retained = byKey.get(own);
             levels.add(new Level(
-                    own.substring(start.length()), byKey.get(own), child != null && child.startsWith(own + SEPARATOR)));
+                    own.substring(start.length()),
+                    retained == null ? null : retained.message(),
+                    child != null && child.startsWith(own + SEPARATOR)));
             key = byKey.ceilingKey(own + AFTER_SUBTREE);
         }
         return levels;
     }
 
     public void removeExpired(long nowMillis) {
-        byKey.forEach((key, message) -> {
-            if (message.hasExpired(nowMillis) && byKey.remove(key, message)) account(message, -1);
+        byKey.forEach((key, retained) -> {
+            if (retained.message().hasExpired(nowMillis) && byKey.remove(key, retained)) account(retained, -1);
         });
     }
 
@@ -115,8 +119,9 @@ public final class RetainedMessages {
         return topic.replace('/', SEPARATOR);
     }
 
-    private void account(@Nullable Message message, int sign) {
-        if (message == null) return;
+    private void account(@Nullable RetainedMessage retained, int sign) {
+        if (retained == null) return;
+        Message message = retained.message();
         bytes.addAndGet(sign * (message.weight() + message.topic().length()));
         count.addAndGet(sign);
     }

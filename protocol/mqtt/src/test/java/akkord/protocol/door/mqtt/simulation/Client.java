@@ -62,6 +62,7 @@ final class Client {
     private final Set<Integer> releasing = new HashSet<>();
     private final Set<Integer> awaitingPubRel = new HashSet<>();
     private final Map<String, Integer> lastNumbers = new HashMap<>();
+    private final Map<String, Integer> retainedCopies = new HashMap<>();
     private @Nullable Connection connection;
     private boolean hasSession;
     private int subscribes;
@@ -175,8 +176,8 @@ final class Client {
         if (isSubscribed) return;
         subscribes++;
         List<Filter> filters = List.of(
-                new Filter("live/#", subscribedQos, false, false, RetainHandling.NEVER),
-                new Filter("kept/+", subscribedQos, false, false, RetainHandling.ALWAYS));
+                new Filter("kept/+", subscribedQos, false, false, RetainHandling.ALWAYS),
+                new Filter("live/#", subscribedQos, false, false, RetainHandling.ALWAYS));
         send(new ClientPacket.Subscribe(1000, 0, filters));
     }
 
@@ -201,9 +202,14 @@ final class Client {
     private void deliver(ServerPacket.Publish publish) {
         String payload = publish.message().payload().toStringUtf8();
         int times = received.merge(payload, 1, Integer::sum);
-        int allowed = publish.retain() ? subscribes : 1;
-        world.check(publish.qos() == 1 || times <= allowed, id, "gets", payload, "twice at QoS 2");
         Sent message = cluster.byPayload.get(payload);
+        boolean isAfterSubAck = message != null && message.dueTo.contains(this);
+        world.check(!isAfterSubAck || !publish.retain(), id, "gets", payload, "as retained, but had subscribed before");
+        int copies = publish.retain()
+                ? retainedCopies.merge(payload, 1, Integer::sum)
+                : times - retainedCopies.getOrDefault(payload, 0);
+        int allowed = publish.retain() ? subscribes : 1;
+        world.check(publish.qos() == 1 || copies <= allowed, id, "gets", payload, "twice at QoS 2");
         if (message == null || times > 1 || !message.dueTo.contains(this)) return;
         Integer last = lastNumbers.put(publish.message().publisher(), message.number);
         world.check(last == null || last < message.number, id, "gets", payload, "after number", String.valueOf(last));

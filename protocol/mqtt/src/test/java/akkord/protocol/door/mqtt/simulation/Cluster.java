@@ -2,17 +2,19 @@ package akkord.protocol.door.mqtt.simulation;
 
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** One history: three nodes and three clients under random faults, then a calm, after which the promises are checked. */
 final class Cluster {
 
     private static final int STEPS = 1500;
-    private static final int RETAINED = 6;
+    static final int RETAINED = 6;
 
     final List<Node> nodes = new ArrayList<>();
     final List<Client> clients = new ArrayList<>();
@@ -32,7 +34,7 @@ final class Cluster {
         isPunctual = world.oneIn(4);
         hasFailingWrites = !isPunctual;
         for (int number = 0; number < RETAINED; number++)
-            logs.retain(Client.message("kept/" + number, "kept " + number, 2, true));
+            logs.retain(Client.message("kept/" + number, "kept " + number, 2, true), OptionalLong.empty());
         for (int id = 0; id < 3; id++) nodes.add(new Node(world, this, id, ++epochs));
         for (String id : List.of("a", "b", "c")) clients.add(new Client(world, this, id));
     }
@@ -124,6 +126,7 @@ final class Cluster {
         world.check(client.isIdle(), client.id, "is not served although nothing fails");
         for (int number = 0; number < RETAINED; number++)
             world.check(client.received.containsKey("kept " + number), client.id, "lacks the retained message", number);
+        checkNewestRetained(client);
         List<String> log = logs.payloadsOf(client.id);
         for (Client.Sent sent : client.sent) {
             int copies = Collections.frequency(log, sent.payload());
@@ -137,6 +140,22 @@ final class Cluster {
                 world.check(
                         subscriber.received.containsKey(sent.payload()), subscriber.id, "never gets", sent.payload());
         }
+    }
+
+    /** Every subscriber has the topic's last retained message, whether it was published before or after the SUBSCRIBE. */
+    private void checkNewestRetained(Client publisher) {
+        List<String> retained = logs.retained.stream()
+                .map(RetainedMessage::message)
+                .filter(message -> message.publisher().equals(publisher.id))
+                .map(message -> message.payload().toStringUtf8())
+                .toList();
+        if (retained.isEmpty()) return;
+        for (Client subscriber : clients)
+            world.check(
+                    subscriber.received.containsKey(retained.get(retained.size() - 1)),
+                    subscriber.id,
+                    "lacks the last of the retained messages",
+                    retained);
     }
 
     private void checkWills(Client client) {

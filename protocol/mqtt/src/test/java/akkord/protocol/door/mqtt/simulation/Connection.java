@@ -18,6 +18,7 @@ import akkord.protocol.door.mqtt.session.Subscribing;
 import akkord.protocol.door.mqtt.state.Checkpoint;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -33,6 +34,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -184,8 +186,12 @@ final class Connection implements ClientLink, StateLog, Publishing {
     }
 
     @Override
-    public void retain(Message message, Consumer<Outcome> done) {
-        publish(node.toRetained, () -> logs.retain(message), done);
+    public void retain(Message message, OptionalLong sentAt, Consumer<Outcome> done) {
+        publish(
+                node.toRetained,
+                () -> logs.retain(
+                        message, world.fault == Fault.DATES_RESENT_RETAINED_ANEW ? OptionalLong.empty() : sentAt),
+                done);
     }
 
     @Override
@@ -198,7 +204,9 @@ final class Connection implements ClientLink, StateLog, Publishing {
     @Override
     public void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done) {
         if (producerId < 0) producerId = logs.producerIds++;
+        if (message.retain()) node.readRetained();
         MqttSlot slot = MqttSlot.newBuilder()
+                .setRetainedEnd(node.retainedOffset)
                 .setPacketId(packetId)
                 .setProducerId(producerId)
                 .setSequence(nextSequence)
@@ -255,6 +263,9 @@ final class Connection implements ClientLink, StateLog, Publishing {
             case FORGETS_IN_FLIGHT -> stored.clearInFlight();
             case FORGETS_DUE_RETAINED ->
                 stored.getSubscriptionsBuilderList().forEach(each -> each.clearRetainedAfter());
+            case FORGETS_RETAINED_END -> stored.getSubscriptionsBuilderList().forEach(each -> each.clearRetainedEnd());
+            case FORGETS_RETAINED_END_IN_FLIGHT ->
+                stored.getInFlightBuilderList().forEach(each -> each.clearRetainedEnd());
             case FORGETS_PUBREC -> {
                 for (MqttInFlight.Builder each : stored.getInFlightBuilderList()) {
                     if (each.hasRecord()) beforePubRec.put(each.getPacketId(), each.build());
@@ -310,6 +321,11 @@ final class Connection implements ClientLink, StateLog, Publishing {
         }
 
         @Override
+        public long retainedEnd() {
+            return world.fault == Fault.TAKES_OLD_RETAINED_END ? Cluster.RETAINED : node.retainedOffset;
+        }
+
+        @Override
         public Map<TopicIdPartition, Long> heads() {
             return node.dispatcher.heads();
         }
@@ -353,12 +369,12 @@ final class Connection implements ClientLink, StateLog, Publishing {
         }
 
         @Override
-        public @Nullable Message retained(String topic) {
+        public @Nullable RetainedMessage retained(String topic) {
             return node.retained.get(topic);
         }
 
         @Override
-        public @Nullable Message nextRetained(String filter, String after) {
+        public @Nullable RetainedMessage nextRetained(String filter, String after) {
             return node.retained.next(filter, after);
         }
 

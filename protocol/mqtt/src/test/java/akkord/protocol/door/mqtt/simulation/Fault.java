@@ -15,6 +15,14 @@ enum Fault {
     FORGETS_PUBREC,
     /** A checkpoint does not show that retained messages are still due. */
     FORGETS_DUE_RETAINED,
+    /** A checkpoint does not show which retained messages are newer than a subscription. */
+    FORGETS_RETAINED_END,
+    /** A checkpoint does not show that for the retained messages that the client has not acknowledged. */
+    FORGETS_RETAINED_END_IN_FLIGHT,
+    /** Retained messages from before a subscription are taken for newer than it. */
+    TAKES_OLD_RETAINED_END,
+    /** A resent QoS 2 message is taken for newer than a subscription, although its record is older. */
+    DATES_RESENT_RETAINED_ANEW,
     /** A checkpoint has the node's position instead of the session's. */
     STORES_HEADS,
     /** A session acts on a checkpoint that it has not read back. */

@@ -4,6 +4,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -26,7 +28,7 @@ final class Logs {
 
     final NavigableMap<Long, StateChange> state = new TreeMap<>();
     final List<List<FetchedRecord>> messages = List.of(new ArrayList<>(), new ArrayList<>());
-    final List<Message> retained = new ArrayList<>();
+    final List<RetainedMessage> retained = new ArrayList<>();
     private final Map<Long, Integer> nextSequences = new HashMap<>();
     private final World world;
     private final Runnable onAppend;
@@ -50,8 +52,8 @@ final class Logs {
         onAppend.run();
     }
 
-    void retain(Message message) {
-        retained.add(message);
+    void retain(Message message, OptionalLong sentAt) {
+        retained.add(new RetainedMessage(message, sentAt.orElse(retained.size())));
         onAppend.run();
     }
 

@@ -7,6 +7,7 @@ import akkord.protocol.door.mqtt.state.Nodes;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.door.mqtt.state.SessionTable;
 import akkord.protocol.door.mqtt.state.StateChange;
@@ -168,7 +169,10 @@ final class Node implements Nodes {
     }
 
     void readRetained() {
-        while (retainedOffset < cluster.logs.retained.size()) retained.set(cluster.logs.retained.get(retainedOffset++));
+        while (retainedOffset < cluster.logs.retained.size()) {
+            RetainedMessage next = cluster.logs.retained.get(retainedOffset++);
+            retained.set(next.message(), next.offset());
+        }
     }
 
     void readMessages() {

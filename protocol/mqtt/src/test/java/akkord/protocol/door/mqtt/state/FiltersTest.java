@@ -28,12 +28,14 @@ class FiltersTest {
     @Test
     void theTrieTheRulesAndTheRetainedMessagesMatchAlike() {
         RetainedMessages retained = new RetainedMessages();
-        NAMES.forEach(name -> retained.set(message(name)));
+        NAMES.forEach(name -> retained.set(message(name), 0));
 
         for (String filter : FILTERS) {
             List<String> found = new ArrayList<>();
-            for (Message next = retained.next(filter, ""); next != null; next = retained.next(filter, next.topic()))
-                found.add(next.topic());
+            for (RetainedMessage next = retained.next(filter, "");
+                    next != null;
+                    next = retained.next(filter, next.message().topic()))
+                found.add(next.message().topic());
             Set<String> expected = matching(filter);
             assertThat(found).as(filter).containsExactlyInAnyOrderElementsOf(expected);
             for (String name : NAMES)
@@ -65,7 +67,7 @@ class FiltersTest {
     @Test
     void theRetainedTreeIsListedLevelByLevel() {
         RetainedMessages retained = new RetainedMessages();
-        List.of("a", "a/x", "a!", "b/y/z", "/c").forEach(name -> retained.set(message(name)));
+        List.of("a", "a/x", "a!", "b/y/z", "/c").forEach(name -> retained.set(message(name), 0));
 
         assertThat(retained.levels("", null, 9))
                 .extracting(

@@ -30,11 +30,12 @@ class RestoredStateTest {
     @Test
     void aSessionWhoseClaimWasCompactedIsOfflineAndHasTranslatedOffsets() throws Exception {
         MqttSession former = MqttSession.newBuilder()
-                .addSubscriptions(subscription(at(FORMER_TOPIC, 107)))
+                .addSubscriptions(subscription(at(FORMER_TOPIC, 107)).setRetainedEnd(9))
                 .addPosition(at(FORMER_TOPIC, 105))
                 .addInFlight(inFlight(1, 1).setRecord(at(FORMER_TOPIC, 98)))
                 .addInFlight(inFlight(2, 2).setRecord(at(FORMER_TOPIC, 99)))
                 .addInFlight(inFlight(3, 1).setRecord(at(FORMER_TOPIC, 104)))
+                .addInFlight(inFlight(4, 1).setRetainedTopic("a/b").setRetainedEnd(9))
                 .addReceived(7)
                 .addSlots(MqttSlot.newBuilder().setPacketId(8))
                 .build();
@@ -64,6 +65,7 @@ class RestoredStateTest {
                         .addPosition(at(NEW_TOPIC, 5))
                         .addInFlight(inFlight(2, 2))
                         .addInFlight(inFlight(3, 1).setRecord(at(NEW_TOPIC, 4)))
+                        .addInFlight(inFlight(4, 1).setRetainedTopic("a/b"))
                         .build());
     }
 
