@@ -135,7 +135,12 @@ public final class TopicFollower implements AutoCloseable {
     private void askForEnds(CompletableFuture<Void> round) {
         check();
         List<TopicPartition> all = partitions();
-        context.topics().bounds(all).whenComplete((bounds, failure) -> {
+        // A new leader's high watermark may be below acknowledged records, which a copy of the whole topic must not
+        // lack.
+        var ends = start == Start.BEGINNING
+                ? context.topics().exactBounds(all)
+                : context.topics().bounds(all);
+        ends.whenComplete((bounds, failure) -> {
             if (!addBarrier(all, failure == null ? bounds : Map.of(), round)) {
                 context.retryLater(() -> askForEnds(round));
                 return;
