@@ -290,8 +290,8 @@ class MqttTest {
     }
 
     @Test
-    void aMessageThatIsRetainedAfterTheSubAckComesOnceAndInOrderWhileOlderOnesAreStillDue() {
-        MqttSocket publisher = connect(client(""))
+    void aQos2MessageThatIsRetainedAfterTheSubAckComesOnceAndInOrderWhileOlderOnesAreStillDue() {
+        MqttSocket publisher = connect(client("updater").persistent())
                 .publish("due/a", "a1", 2, true)
                 .publish("due/b", "b1", 2, true)
                 .publish("due/c", "c1", 2, true);

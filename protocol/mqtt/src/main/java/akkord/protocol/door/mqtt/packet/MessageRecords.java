@@ -22,6 +22,9 @@ public final class MessageRecords {
     /** The header that orders a message after those in other partitions. */
     public static final String AFTER = "mqtt-after";
 
+    /** The {@link #sentAt} of a retained message that was written without a slot. It is below every offset. */
+    public static final long UNDATED = -1;
+
     /**
      * In the topic of retained messages, the offset at which a QoS 2 message was first sent. If its publisher resends it, the message is
      * retained again but not appended again, so the record's own offset would make it look newer than it is.
@@ -94,7 +97,7 @@ public final class MessageRecords {
                     : null;
             if (sentAt != null) return Math.min(sentAt, retained.getOffset());
         }
-        return retained.getOffset();
+        return UNDATED;
     }
 
     /** A record's MQTT topic: its key or, if that is no valid topic name, the name of the topic that stores it. */

@@ -23,12 +23,11 @@ record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source s
     record Retained(String topic, long end) implements Source {
 
         /**
-         * Whether the topic's message was published after the SUBACK. It then comes from the log, behind its publisher's earlier
-         * messages, and the retained copy would double it and overtake those. At QoS 0 the log's copy may be left out.
+         * Whether the topic's message is delivered exactly once and was published after the SUBACK. The log has that one delivery. Other
+         * messages are sent as retained too, because their publisher may never repeat an append that has failed.
          */
         boolean comesFromLog(RetainedMessage retained, int subscribedQos) {
-            return retained.offset() >= end
-                    && Math.min(subscribedQos, retained.message().qos()) > 0;
+            return subscribedQos == 2 && retained.sentAt() >= end;
         }
     }
 

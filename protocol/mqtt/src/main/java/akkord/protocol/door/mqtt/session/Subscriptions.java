@@ -100,8 +100,8 @@ final class Subscriptions {
 
     /**
      * Call once the heads are synced. The filters are added before the retained messages are synced, and a publisher retains a message
-     * before it appends it, so the subscriber gets the newest message of each topic in at least one of the two ways. SUBACK waits for
-     * that sync, so a message that is published after it comes only from the log.
+     * before it appends it, so the subscriber gets the newest message of each topic in at least one of the two ways. SUBACK
+     * waits for that sync, so that its checkpoint shows which retained messages are older than the subscription.
      *
      * @param done runs when SUBACK is in the outbox, perhaps inside this call
      */

@@ -31,9 +31,9 @@ public final class RetainedMessages {
     private final AtomicInteger count = new AtomicInteger();
 
     /** A message with an empty payload removes the topic's retained message. */
-    public void set(Message message, long offset) {
+    public void set(Message message, long sentAt) {
         String key = key(message.topic());
-        RetainedMessage next = new RetainedMessage(message, offset);
+        RetainedMessage next = new RetainedMessage(message, sentAt);
         boolean removes = message.payload().isEmpty();
         account(removes ? byKey.remove(key) : byKey.put(key, next), -1);
         if (!removes) account(next, 1);

@@ -135,7 +135,7 @@ final class Client {
         List<Client> dueTo =
                 cluster.clients.stream().filter(client -> client.isSubscribed).toList();
         Sent next = new Sent(
-                message("live/" + id, id + ":" + sent.size(), 1 + world.random.nextInt(2), world.oneIn(5)),
+                message("live/" + id, id + ":" + sent.size(), 1 + world.random.nextInt(2), world.oneIn(2)),
                 sent.size(),
                 dueTo);
         sent.add(next);
@@ -204,13 +204,21 @@ final class Client {
         int times = received.merge(payload, 1, Integer::sum);
         Sent message = cluster.byPayload.get(payload);
         boolean isAfterSubAck = message != null && message.dueTo.contains(this);
-        world.check(!isAfterSubAck || !publish.retain(), id, "gets", payload, "as retained, but had subscribed before");
+        world.check(
+                !isAfterSubAck
+                        || !publish.retain()
+                        || publish.qos() < 2
+                        || publish.message().qos() < 2,
+                id,
+                "gets",
+                payload,
+                "as retained, but had subscribed before");
         int copies = publish.retain()
                 ? retainedCopies.merge(payload, 1, Integer::sum)
                 : times - retainedCopies.getOrDefault(payload, 0);
         int allowed = publish.retain() ? subscribes : 1;
         world.check(publish.qos() == 1 || copies <= allowed, id, "gets", payload, "twice at QoS 2");
-        if (message == null || times > 1 || !message.dueTo.contains(this)) return;
+        if (message == null || times > 1 || !isAfterSubAck || publish.retain()) return;
         Integer last = lastNumbers.put(publish.message().publisher(), message.number);
         world.check(last == null || last < message.number, id, "gets", payload, "after number", String.valueOf(last));
     }

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.simulation;
 
+import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
@@ -144,18 +145,24 @@ final class Cluster {
 
     /** Every subscriber has the topic's last retained message, whether it was published before or after the SUBSCRIBE. */
     private void checkNewestRetained(Client publisher) {
-        List<String> retained = logs.retained.stream()
-                .map(RetainedMessage::message)
-                .filter(message -> message.publisher().equals(publisher.id))
-                .map(message -> message.payload().toStringUtf8())
-                .toList();
-        if (retained.isEmpty()) return;
+        Message last = null;
+        for (RetainedMessage each : logs.retained)
+            if (each.message().publisher().equals(publisher.id)) last = each.message();
+        if (last == null) return;
+        String payload = last.payload().toStringUtf8();
+        // Resent messages of QoS 1 are appended again and those of QoS 2 are not, so the log may end with another
+        // message.
+        String logged = payload;
+        for (String each : logs.payloadsOf(publisher.id)) {
+            Client.Sent sent = byPayload.get(each);
+            if (sent != null && sent.message.retain() && sent.message.topic().equals(last.topic())) logged = each;
+        }
         for (Client subscriber : clients)
             world.check(
-                    subscriber.received.containsKey(retained.get(retained.size() - 1)),
+                    subscriber.received.containsKey(payload) || subscriber.received.containsKey(logged),
                     subscriber.id,
-                    "lacks the last of the retained messages",
-                    retained);
+                    "lacks the retained message",
+                    payload);
     }
 
     private void checkWills(Client client) {

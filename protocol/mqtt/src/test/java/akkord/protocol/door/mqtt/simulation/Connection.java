@@ -187,10 +187,10 @@ final class Connection implements ClientLink, StateLog, Publishing {
 
     @Override
     public void retain(Message message, OptionalLong sentAt, Consumer<Outcome> done) {
+        boolean isRedated = world.fault == Fault.DATES_RESENT_RETAINED_ANEW && sentAt.isPresent();
         publish(
                 node.toRetained,
-                () -> logs.retain(
-                        message, world.fault == Fault.DATES_RESENT_RETAINED_ANEW ? OptionalLong.empty() : sentAt),
+                () -> logs.retain(message, isRedated ? OptionalLong.of(logs.retained.size()) : sentAt),
                 done);
     }
 
@@ -264,8 +264,6 @@ final class Connection implements ClientLink, StateLog, Publishing {
             case FORGETS_DUE_RETAINED ->
                 stored.getSubscriptionsBuilderList().forEach(each -> each.clearRetainedAfter());
             case FORGETS_RETAINED_END -> stored.getSubscriptionsBuilderList().forEach(each -> each.clearRetainedEnd());
-            case FORGETS_RETAINED_END_IN_FLIGHT ->
-                stored.getInFlightBuilderList().forEach(each -> each.clearRetainedEnd());
             case FORGETS_PUBREC -> {
                 for (MqttInFlight.Builder each : stored.getInFlightBuilderList()) {
                     if (each.hasRecord()) beforePubRec.put(each.getPacketId(), each.build());

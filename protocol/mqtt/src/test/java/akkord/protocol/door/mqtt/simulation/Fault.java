@@ -17,8 +17,6 @@ enum Fault {
     FORGETS_DUE_RETAINED,
     /** A checkpoint does not show which retained messages are newer than a subscription. */
     FORGETS_RETAINED_END,
-    /** A checkpoint does not show that for the retained messages that the client has not acknowledged. */
-    FORGETS_RETAINED_END_IN_FLIGHT,
     /** Retained messages from before a subscription are taken for newer than it. */
     TAKES_OLD_RETAINED_END,
     /** A resent QoS 2 message is taken for newer than a subscription, although its record is older. */

@@ -53,7 +53,7 @@ final class Logs {
     }
 
     void retain(Message message, OptionalLong sentAt) {
-        retained.add(new RetainedMessage(message, sentAt.orElse(retained.size())));
+        retained.add(new RetainedMessage(message, sentAt.orElse(MessageRecords.UNDATED)));
         onAppend.run();
     }
 

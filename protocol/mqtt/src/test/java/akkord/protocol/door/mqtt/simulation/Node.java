@@ -171,7 +171,7 @@ final class Node implements Nodes {
     void readRetained() {
         while (retainedOffset < cluster.logs.retained.size()) {
             RetainedMessage next = cluster.logs.retained.get(retainedOffset++);
-            retained.set(next.message(), next.offset());
+            retained.set(next.message(), next.sentAt());
         }
     }
 

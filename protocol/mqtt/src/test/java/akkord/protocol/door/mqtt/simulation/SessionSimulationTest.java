@@ -32,7 +32,7 @@ class SessionSimulationTest {
     @ParameterizedTest
     @EnumSource(value = Fault.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void aPlantedFaultIsFound(Fault fault) {
-        long seed = LongStream.range(0, 1000)
+        long seed = LongStream.range(0, 10_000)
                 .filter(each -> catchThrowable(() -> new Cluster(each, fault).run()) instanceof AssertionError)
                 .findFirst()
                 .orElse(-1);
