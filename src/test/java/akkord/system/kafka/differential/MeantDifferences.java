@@ -72,7 +72,7 @@ final class MeantDifferences {
                     "each its own addresses and folders, and what this test sets for Kafka"),
             new Meant(
                     ALL_OF_A_NODE,
-                    ".*/configs\\[socket\\.send\\.buffer\\.bytes\\]/value",
+                    ".*/configs\\[(socket\\.send|replica\\.socket\\.receive)\\.buffer\\.bytes\\]/value",
                     "the system fits it to the connection"),
             new Meant(
                     ALL_OF_A_NODE,
