@@ -363,10 +363,14 @@ class MemoryBudgetTest {
         return records;
     }
 
-    /** Only the scrape's own call is left, and the connections of the scraper and the other node. */
+    /**
+     * Only the scrape's own call is left, and the connections of the scraper and the other node. Each of those that has carried large
+     * responses keeps its memory for joining writes: the scraper's, and the other node's for fetching and for producing.
+     */
     private static void awaitEmptyBudget(RunningNode at) {
+        int connectionBytes = 8 * (64 << 10) + 3 * (384 << 10);
         Map<String, Integer> left =
-                Map.of("calls", 32 << 10, "http_connections", 8 * (64 << 10), "kafka_connections", 8 * (2 << 10));
+                Map.of("calls", 32 << 10, "http_connections", connectionBytes, "kafka_connections", 8 * (2 << 10));
         StringBuilder held = new StringBuilder();
         try {
             Eventually.holds("the budget is empty", PATIENCE, () -> {
