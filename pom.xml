@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>akkord</groupId>
   <artifactId>akkord</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Akkord</name>
   <description>A distributed, partitioned, replicated commit log made of Akka actors</description>
@@ -49,8 +49,8 @@
     <ratis.version>3.3.0</ratis.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.36</logback.version>
-    <jackson.version>2.18.10</jackson.version>
+    <logback.version>1.5.38</logback.version>
+    <jackson.version>2.18.12</jackson.version>
     <avro.version>1.12.2</avro.version>
     <wire.version>7.2.2</wire.version>
     <json.schema.version>2.0.8</json.schema.version>
@@ -61,8 +61,9 @@
     <protonj2.version>1.5.0</protonj2.version>
     <artemis.version>2.57.0</artemis.version>
     <re2j.version>1.8</re2j.version>
-    <guava.version>33.4.8-jre</guava.version>
-    <lz4.version>1.11.2</lz4.version>
+    <guava.version>33.7.2-jre</guava.version>
+    <lz4.version>1.11.4</lz4.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <netty.version>4.2.18.Final</netty.version>
     <aws.version>2.59.7</aws.version>
     <jose4j.version>0.9.7</jose4j.version>
@@ -146,6 +147,7 @@
         <exclusions><exclusion><groupId>org.lz4</groupId><artifactId>lz4-java</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
+      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- The SDK's other HTTP clients would bring Netty 4.1 and Apache's client. -->
