@@ -81,7 +81,7 @@ class QueueAdminTest {
                 .succeeded();
         second.run("queue", "create", "jobs").refused("other options");
         second.run("queue", "create", "jobs", "--temporary").refused("durable queue");
-        first.run("queue", "create", "bad", "--temporary", "--max-priority=300").refused("max-priority");
+        first.run("queue", "create", "bad", "--temporary", "--max-priority=300").misused("max-priority");
         first.run("queue", "create", "bad", "--ttl=soon").misused("not a duration");
         first.runWith("a\nb\nc\n", "produce", "jobs").succeeded();
         first.runWith("d\n", "produce", "jobs", "--header", "akkord-delay-ms=3600000")

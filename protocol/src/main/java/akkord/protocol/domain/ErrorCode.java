@@ -4,7 +4,7 @@ package akkord.protocol.domain;
  * Why something was refused, with the number and name Kafka's protocol gives it. The Kafka door sends the
  * number as it is; the gRPC door maps each to the status that fits.
  */
-public enum ErrorCode {
+public enum ErrorCode implements Reason {
     UNKNOWN_SERVER_ERROR(-1),
     OFFSET_OUT_OF_RANGE(1),
     CORRUPT_MESSAGE(2),
@@ -108,5 +108,10 @@ public enum ErrorCode {
     /** The number on Kafka's wire. */
     public short number() {
         return number;
+    }
+
+    @Override
+    public ErrorCode code() {
+        return this;
     }
 }

@@ -12,8 +12,8 @@ public final class RefusedException extends RuntimeException {
         this.refusal = refusal;
     }
 
-    public RefusedException(ErrorCode code, String message) {
-        this(new Refusal(code, message));
+    public RefusedException(Reason reason, String message) {
+        this(new Refusal(reason, message));
     }
 
     public Refusal refusal() {

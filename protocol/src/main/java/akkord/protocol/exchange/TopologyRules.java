@@ -2,6 +2,7 @@ package akkord.protocol.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.TopologyChange.AddExchange;
@@ -124,7 +125,7 @@ public final class TopologyRules {
                 && !topology.linksFrom(gone.host(), Endpoint.exchange(gone.name()))
                         .isEmpty())
             throw new RefusedException(
-                    ErrorCode.NON_EMPTY_GROUP,
+                    Condition.EXCHANGE_IN_USE,
                     "exchange '" + gone.name() + "' in vhost '" + gone.host() + "' has bindings");
         return true;
     }

@@ -33,7 +33,7 @@ public record MessageTerms(int priority, long dueMillis, long expiresMillis) {
                         after(0, MessageHeaders.number(headers, MessageHeaders.EXPIRES_AT))));
         if (expires == waitsFrom) expires = UNLESS_TAKEN;
         long priority = Math.max(0, MessageHeaders.number(headers, MessageHeaders.PRIORITY));
-        return new MessageTerms((int) Math.min(priority, queue.priorityMax()), due, expires);
+        return new MessageTerms(queue.priorityOf(priority), due, expires);
     }
 
     /** When a message with the expiry {@link #UNLESS_TAKEN} that enters its queue now expires. */

@@ -5,9 +5,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,7 +31,7 @@ public record QueueConfig(String name, QueueOptions options) {
     public static final String HOST_ARGUMENT = "vhost";
 
     private static final int TEXT_CHARS_MAX = 8_192;
-    private static final int PRIORITY_MAX = 255;
+
     private static final String ARGUMENT = "argument.";
 
     /** The queue that a topic stores, if any. */
@@ -103,8 +101,9 @@ public record QueueConfig(String name, QueueOptions options) {
 
     /** The value of {@value #KEY}. */
     public String text() {
-        Map<String, String> fields = fields(options);
-        fields.entrySet().removeAll(fields(QueueOptions.DURABLE).entrySet());
+        Map<String, String> fields = new HashMap<>();
+        for (QueueOption option : QueueOption.ALL)
+            option.valueIn(options).ifPresent(value -> fields.put(option.name(), value));
         fields.put("name", name);
         options.arguments().forEach((key, value) -> fields.put(ARGUMENT + key, value));
         return HeaderTypes.encode(fields);
@@ -116,24 +115,6 @@ public record QueueConfig(String name, QueueOptions options) {
                         of(found).filter(queue -> queue.name.equals(name)).isPresent());
     }
 
-    private static Map<String, String> fields(QueueOptions options) {
-        Map<String, String> fields = new HashMap<>();
-        fields.put("unused-ms", Long.toString(options.unusedMillis()));
-        fields.put("max-length", Long.toString(options.lengthMax()));
-        fields.put("max-bytes", Long.toString(options.bytesMax()));
-        fields.put("overflow", word(options.overflow()));
-        fields.put("ttl-ms", Long.toString(options.ttlMillis()));
-        fields.put("max-priority", Integer.toString(options.priorityMax()));
-        fields.put("delivery-limit", Integer.toString(options.deliveryLimit()));
-        fields.put("retry-ms", Long.toString(options.retryMillis()));
-        fields.put("max-retry-ms", Long.toString(options.retryMillisMax()));
-        fields.put("single-active-consumer", Boolean.toString(options.singleActiveConsumer()));
-        fields.put("dead-letter-queue", options.deadLetterQueue());
-        if (options.deadLetterExchange() != null) fields.put("dead-letter-exchange", options.deadLetterExchange());
-        if (options.deadLetterKey() != null) fields.put("dead-letter-key", options.deadLetterKey());
-        return fields;
-    }
-
     private static QueueConfig parse(String text) {
         Map<String, String> fields = HeaderTypes.decode(text);
         require(fields.size() == text.split("&", -1).length, "its definition is no list of distinct KEY=VALUE pairs");
@@ -143,30 +124,12 @@ public record QueueConfig(String name, QueueOptions options) {
         Map<String, String> arguments = new HashMap<>();
         fields.forEach((key, value) -> {
             if (key.startsWith(ARGUMENT)) arguments.put(key.substring(ARGUMENT.length()), value);
-            else set(options, key, value);
+            else
+                QueueOption.named(key)
+                        .orElseThrow(() -> new IllegalArgumentException("there is no option " + key))
+                        .set(options, value);
         });
         return new QueueConfig(name, options.arguments(arguments).build());
-    }
-
-    private static void set(QueueOptions.Builder options, String key, String value) {
-        long most = MessageHeaders.NUMBER_MAX;
-        switch (key) {
-            case "unused-ms" -> options.unusedMillis(number(key, value, 1, most));
-            case "max-length" -> options.lengthMax(number(key, value, 0, most));
-            case "max-bytes" -> options.bytesMax(number(key, value, 0, most));
-            case "overflow" -> options.overflow(oneOf(key, value, QueueOptions.Overflow.values()));
-            case "ttl-ms" -> options.ttlMillis(number(key, value, 0, most));
-            case "max-priority" -> options.priorityMax((int) number(key, value, 0, PRIORITY_MAX));
-            case "delivery-limit" -> options.deliveryLimit((int) number(key, value, 1, Integer.MAX_VALUE));
-            case "retry-ms" -> options.retryMillis(number(key, value, 0, most));
-            case "max-retry-ms" -> options.retryMillisMax(number(key, value, 0, most));
-            case "single-active-consumer" ->
-                options.singleActiveConsumer(oneOf(key, value, new Boolean[] {true, false}));
-            case "dead-letter-queue" -> options.deadLetterQueue(value);
-            case "dead-letter-exchange" -> options.deadLetterExchange(value);
-            case "dead-letter-key" -> options.deadLetterKey(value);
-            default -> throw new IllegalArgumentException("there is no option " + key);
-        }
     }
 
     private void check(String topic) {
@@ -183,22 +146,6 @@ public record QueueConfig(String name, QueueOptions options) {
         require(
                 topic.equals(QueueName.topic(name)) || topic.equals(QueueName.mapped(name)),
                 "the topic of that queue is called " + QueueName.topic(name));
-    }
-
-    private static long number(String key, String value, long least, long most) {
-        long number = value.matches("\\d{1,18}") ? Long.parseLong(value) : -1;
-        require(number >= least && number <= most, key + " is " + value + ", expected " + least + " to " + most);
-        return number;
-    }
-
-    private static <T> T oneOf(String key, String value, T[] choices) {
-        for (T choice : choices) if (word(choice).equals(value)) return choice;
-        throw new IllegalArgumentException(key + " is " + value + ", expected one of "
-                + Arrays.stream(choices).map(QueueConfig::word).toList());
-    }
-
-    private static String word(Object choice) {
-        return choice.toString().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private static void require(boolean condition, String problem) {

@@ -1,12 +1,14 @@
 package akkord.protocol.queue;
 
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a queue. Start from {@link #DURABLE} or {@link #builder}. Times are in milliseconds.
+ * The options of a queue, which {@link QueueOption} lists as a table. Start from {@link #DURABLE} or {@link #builder}. Times are in milliseconds.
  *
  * @param autoDelete whether the queue is deleted when its last consumer has gone; only for a temporary queue
  * @param unusedMillis deletes the queue after this time without consumers, declarations or pulls; {@link #NONE} for never
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetterExchange the exchange of the queue's virtual host that routes them instead; null for none, empty for the default
  *     exchange
  * @param deadLetterKey replaces their routing key; null to keep it
- * @param arguments stored for the doors and not interpreted
+ * @param arguments stored for the doors. Only {@value #TYPE_ARGUMENT} changes what the queue does
  */
 public record QueueOptions(
         Kind kind,
@@ -44,6 +46,17 @@ public record QueueOptions(
 
     public static final int NONE = -1;
 
+    /** The argument that is {@value #QUORUM} for a queue with the defaults of RabbitMQ 4's quorum queues. */
+    public static final String TYPE_ARGUMENT = "queue-type";
+
+    public static final String QUORUM = "quorum";
+
+    /** The delivery limit that turns off a quorum queue's default. */
+    public static final int UNLIMITED_DELIVERIES = Integer.MAX_VALUE;
+
+    private static final int QUORUM_DELIVERIES = 21;
+    private static final int QUORUM_NORMAL_PRIORITY_MAX = 4;
+
     public static final QueueOptions DURABLE = builder().build();
 
     public enum Kind {
@@ -61,7 +74,15 @@ public record QueueOptions(
         DROP_HEAD,
         REJECT_PUBLISH,
         /** Rejects the publish, and makes the message a dead letter. */
-        REJECT_PUBLISH_DLX
+        REJECT_PUBLISH_DLX;
+
+        static Overflow of(String word) {
+            return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
+        }
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     public QueueOptions {
@@ -77,23 +98,65 @@ public record QueueOptions(
         if (Objects.equals(arguments.get(name), value)) return this;
         Map<String, String> changed = new HashMap<>(arguments);
         changed.compute(name, (same, before) -> value);
-        return new QueueOptions(
-                kind,
-                autoDelete,
-                unusedMillis,
-                lengthMax,
-                bytesMax,
-                overflow,
-                ttlMillis,
-                priorityMax,
-                deliveryLimit,
-                retryMillis,
-                retryMillisMax,
-                singleActiveConsumer,
-                deadLetterQueue,
-                deadLetterExchange,
-                deadLetterKey,
-                changed);
+        return toBuilder().arguments(changed).build();
+    }
+
+    public Builder toBuilder() {
+        Builder copy = builder().kind(kind).autoDelete(autoDelete).arguments(arguments);
+        for (QueueOption option : QueueOption.ALL)
+            option.valueIn(this).ifPresent(value -> option.setter().accept(copy, value));
+        return copy;
+    }
+
+    /** Why a declaration with the options {@code wanted} does not mean a queue that has these; empty if it does. */
+    public Optional<String> conflictWith(QueueOptions wanted) {
+        QueueOptions has = comparable();
+        QueueOptions asks = wanted.comparable();
+        if (has.equals(asks)) return Optional.empty();
+        if (has.kind != asks.kind) return conflict("its kind", has.kind, asks.kind);
+        if (has.autoDelete != asks.autoDelete) return conflict("auto-delete", has.autoDelete, asks.autoDelete);
+        for (QueueOption option : QueueOption.ALL)
+            if (!option.valueIn(has).equals(option.valueIn(asks)))
+                return conflict(
+                        option.name() + (option.argument().isEmpty() ? "" : " (" + option.argument() + ")"),
+                        option.valueIn(has).orElse("not set"),
+                        option.valueIn(asks).orElse("not set"));
+        return conflict("the set of its other arguments", has.arguments, asks.arguments);
+    }
+
+    private static Optional<String> conflict(String subject, Object has, Object asks) {
+        return Optional.of(subject + " is " + has + ", and in the declaration " + asks);
+    }
+
+    /**
+     * Gives one form to options that one declaration may have created. 0.3.0 did not store the queue's type, and its STOMP door stored
+     * the default exchange with a key as a dead-letter queue.
+     */
+    private QueueOptions comparable() {
+        Builder same = withArgument(TYPE_ARGUMENT, null).toBuilder();
+        if (deliveryLimit == UNLIMITED_DELIVERIES) same.deliveryLimit(NONE);
+        if (!deadLetterQueue.isEmpty())
+            same.deadLetterQueue("").deadLetterExchange("").deadLetterKey(deadLetterQueue);
+        return same.build();
+    }
+
+    public boolean isQuorum() {
+        return QUORUM.equals(arguments.get(TYPE_ARGUMENT));
+    }
+
+    /** The delivery limit that applies: the queue's own, or the default of its type. {@link #NONE} for no limit. */
+    public int deliveriesMax() {
+        return deliveryLimit == NONE && isQuorum() ? QUORUM_DELIVERIES : deliveryLimit;
+    }
+
+    public boolean hasPriorities() {
+        return priorityMax > 0 || isQuorum();
+    }
+
+    /** The priority with which the queue delivers a message that asks for {@code asked}. A quorum queue has two: normal and high. */
+    public int priorityOf(long asked) {
+        if (priorityMax == 0 && isQuorum()) return asked > QUORUM_NORMAL_PRIORITY_MAX ? 1 : 0;
+        return (int) Math.min(asked, priorityMax);
     }
 
     public boolean rejectsWhenFull() {

@@ -4,6 +4,7 @@ import akkord.actors.queue.core.QueueEvent.Granted;
 import akkord.actors.queue.core.QueueEvent.Joined;
 import akkord.actors.queue.core.QueueEvent.Left;
 import akkord.actors.queue.core.QueueEvent.Settled;
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
@@ -139,9 +140,9 @@ final class Dispatcher {
                     ErrorCode.GROUP_MAX_SIZE_REACHED,
                     "the queue has " + limits.consumersMax() + " consumers already (akkord.queue.consumers-max)");
         else if (hasListener(holder -> holder.exclusive))
-            out.refuse(to, ErrorCode.GROUP_MAX_SIZE_REACHED, "the queue has an exclusive consumer");
+            out.refuse(to, Condition.EXCLUSIVE_CONSUMER, "the queue has an exclusive consumer");
         else if (sync.exclusive() && hasListener(holder -> true))
-            out.refuse(to, ErrorCode.GROUP_MAX_SIZE_REACHED, "the queue has consumers, so none can be exclusive");
+            out.refuse(to, Condition.EXCLUSIVE_CONSUMER, "the queue has consumers, so none can be exclusive");
         else {
             out.emit(new Joined(sync.consumer(), sync.process(), sync.listens(), sync.exclusive()));
             return true;

@@ -11,7 +11,7 @@ public record Policy(long nowMillis, int deliveryLimit, long retryMillis, long r
     static Policy of(QueueOptions options, long nowMillis) {
         return new Policy(
                 nowMillis,
-                options.deliveryLimit(),
+                options.deliveriesMax(),
                 options.retryMillis(),
                 options.retryMillisMax(),
                 options.hasDeadLetters());

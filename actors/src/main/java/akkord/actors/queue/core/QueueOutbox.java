@@ -1,6 +1,6 @@
 package akkord.actors.queue.core;
 
-import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Reason;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.queue.keeper.KeeperReply;
 import java.util.ArrayList;
@@ -32,8 +32,8 @@ final class QueueOutbox {
         effects.add(new QueueEffect.Answer(to, reply));
     }
 
-    void refuse(Consumer<KeeperReply> to, ErrorCode code, String message) {
-        answer(to, new KeeperReply.Refused(new Refusal(code, message)));
+    void refuse(Consumer<KeeperReply> to, Reason reason, String message) {
+        answer(to, new KeeperReply.Refused(new Refusal(reason, message)));
     }
 
     QueueDecision drain() {

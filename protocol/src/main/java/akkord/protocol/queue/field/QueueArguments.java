@@ -2,41 +2,46 @@ package akkord.protocol.queue.field;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.queue.OptionValues;
+import akkord.protocol.queue.OptionValues.Numbers;
+import akkord.protocol.queue.OptionValues.Words;
+import akkord.protocol.queue.QueueOption;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.QueueOptions.Kind;
-import akkord.protocol.queue.QueueOptions.Overflow;
+import com.google.common.primitives.Longs;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a queue's declaration in RabbitMQ's terms into {@link QueueOptions}. Equivalent declarations give equal options. */
+/** Turns a queue's declaration in RabbitMQ's terms into {@link QueueOptions}, for every door. */
 public final class QueueArguments {
 
+    private static final String TYPE = "x-queue-type";
+
+    /** The values of each argument that is read. */
+    private static final Map<String, OptionValues> VALUES = values();
+
     /** The arguments that {@link #options} reads. */
-    public static final Set<String> KNOWN = Set.of(
-            "x-queue-type",
-            "x-dead-letter-strategy",
-            "x-dead-letter-exchange",
-            "x-dead-letter-routing-key",
-            "x-delivery-limit",
-            "x-expires",
-            "x-message-ttl",
-            "x-max-length",
-            "x-max-length-bytes",
-            "x-overflow",
-            "x-max-priority",
-            "x-single-active-consumer",
-            "akkord-retry-ms");
+    public static final Set<String> KNOWN = VALUES.keySet();
 
     /** In {@link QueueOptions#arguments}: the declaration said "durable", but the queue is exclusive or auto-delete. */
     private static final String DECLARED_DURABLE = "durable";
 
-    private static final long MAX = MessageHeaders.NUMBER_MAX;
-
     private QueueArguments() {}
+
+    private static Map<String, OptionValues> values() {
+        Map<String, OptionValues> values = new HashMap<>();
+        for (QueueOption option : QueueOption.ALL)
+            if (!option.argument().isEmpty()) values.put(option.argument(), option.values());
+        values.put(QueueOption.DELIVERY_LIMIT.argument(), new Numbers(-1, Integer.MAX_VALUE - 1, false));
+        values.put(TYPE, new Words(List.of("classic", QueueOptions.QUORUM)));
+        values.put("x-dead-letter-strategy", new Words(List.of("at-most-once", "at-least-once")));
+        return Map.copyOf(values);
+    }
 
     /**
      * A queue that is durable, and neither exclusive nor auto-delete, is replicated; any other lives in one node's memory. Unknown
@@ -47,68 +52,94 @@ public final class QueueArguments {
      */
     public static QueueOptions options(
             boolean durable, boolean exclusive, boolean autoDelete, Map<String, ? extends @Nullable Object> arguments) {
+        return applyTo(withLifetime(QueueOptions.DURABLE, durable, exclusive, autoDelete), arguments);
+    }
+
+    /** {@code base} with the kind that the three flags of a declaration ask for. */
+    public static QueueOptions withLifetime(QueueOptions base, boolean durable, boolean exclusive, boolean autoDelete) {
         Kind kind = exclusive ? Kind.EXCLUSIVE : durable && !autoDelete ? Kind.DURABLE : Kind.TEMPORARY;
-        Map<String, String> kept = new HashMap<>();
-        if (durable && kind == Kind.TEMPORARY) kept.put(DECLARED_DURABLE, "true");
-        oneOf(arguments, "x-queue-type", List.of("classic", "quorum"));
-        oneOf(arguments, "x-dead-letter-strategy", List.of("at-most-once", "at-least-once"));
-        String exchange = text(arguments, "x-dead-letter-exchange");
-        String key = text(arguments, "x-dead-letter-routing-key");
-        if (key != null && exchange == null) throw invalid("x-dead-letter-routing-key", "needs x-dead-letter-exchange");
-        long redeliveries = number(arguments, "x-delivery-limit", -1, Integer.MAX_VALUE - 1);
-        return QueueOptions.builder()
+        return base.toBuilder()
                 .kind(kind)
                 .autoDelete(autoDelete)
-                .unusedMillis(number(arguments, "x-expires", 1, MAX))
-                .ttlMillis(number(arguments, "x-message-ttl", 0, MAX))
-                .lengthMax(number(arguments, "x-max-length", 0, MAX))
-                .bytesMax(number(arguments, "x-max-length-bytes", 0, MAX))
-                .overflow(overflow(arguments))
-                .priorityMax((int) Math.max(0, number(arguments, "x-max-priority", 0, 255)))
-                .deliveryLimit(redeliveries < 0 ? QueueOptions.NONE : (int) redeliveries + 1)
-                .retryMillis(Math.max(0, number(arguments, "akkord-retry-ms", 0, MAX)))
-                .singleActiveConsumer(flag(arguments, "x-single-active-consumer"))
-                .deadLetterExchange(exchange)
-                .deadLetterKey(key)
-                .arguments(kept)
-                .build();
+                .build()
+                .withArgument(DECLARED_DURABLE, durable && kind == Kind.TEMPORARY ? "true" : null);
     }
 
-    private static Overflow overflow(Map<String, ? extends @Nullable Object> arguments) {
-        int index = oneOf(arguments, "x-overflow", List.of("drop-head", "reject-publish", "reject-publish-dlx"));
-        return Overflow.values()[Math.max(0, index)];
+    /** Whether the declaration that gave these options said "durable". */
+    public static boolean isDeclaredDurable(QueueOptions options) {
+        return options.kind() == Kind.DURABLE || options.arguments().containsKey(DECLARED_DURABLE);
     }
 
-    private static int oneOf(Map<String, ? extends @Nullable Object> arguments, String name, List<String> choices) {
-        String value = text(arguments, name);
-        if (value == null) return -1;
-        if (!choices.contains(value)) throw invalid(name, "must be one of " + String.join(", ", choices));
-        return choices.indexOf(value);
+    /**
+     * {@code base} with the options that the arguments set.
+     *
+     * @throws RefusedException INVALID_CONFIG, for an argument of a wrong type or value
+     */
+    public static QueueOptions applyTo(QueueOptions base, Map<String, ? extends @Nullable Object> arguments) {
+        Map<String, String> given = new HashMap<>();
+        arguments.forEach((name, value) -> {
+            if (value != null && KNOWN.contains(name)) given.put(name, checked(name, value));
+        });
+        boolean isQuorum = base.kind() == Kind.DURABLE && QueueOptions.QUORUM.equals(given.get(TYPE));
+        QueueOptions typed = isQuorum ? base.withArgument(QueueOptions.TYPE_ARGUMENT, QueueOptions.QUORUM) : base;
+        QueueOptions.Builder changed = typed.toBuilder();
+        for (QueueOption option : QueueOption.ALL) {
+            String value = given.get(option.argument());
+            if (value == null) continue;
+            if (option.equals(QueueOption.DELIVERY_LIMIT))
+                changed.deliveryLimit(deliveries(Integer.parseInt(value), typed));
+            else option.set(changed, value);
+        }
+        QueueOptions options = changed.build();
+        if (options.deadLetterKey() != null && options.deadLetterExchange() == null)
+            throw invalid("x-dead-letter-routing-key", "needs x-dead-letter-exchange");
+        return options;
     }
 
-    private static @Nullable String text(Map<String, ? extends @Nullable Object> arguments, String name) {
-        Object value = arguments.get(name);
-        if (value == null) return null;
-        if (value instanceof String || value instanceof Symbol) return value.toString();
-        throw invalid(name, "must be a string");
+    /** The arguments among the headers of a protocol that has only text, with the types that they have in AMQP. */
+    public static Map<String, Object> fromText(Map<String, String> headers) {
+        Map<String, Object> arguments = new HashMap<>();
+        VALUES.forEach((name, values) -> {
+            String text = headers.get(name);
+            if (text != null) arguments.put(name, typed(values, text));
+        });
+        return arguments;
     }
 
-    private static boolean flag(Map<String, ? extends @Nullable Object> arguments, String name) {
-        Object value = arguments.get(name);
-        if (value == null || value instanceof Boolean) return Boolean.TRUE.equals(value);
-        throw invalid(name, "must be a boolean");
+    private static Object typed(OptionValues values, String text) {
+        if (values instanceof Numbers) return Objects.<Object>requireNonNullElse(Longs.tryParse(text.strip()), text);
+        boolean isFlag = values.equals(Words.FLAG) && values.contains(text.toLowerCase(Locale.ROOT));
+        return isFlag ? Boolean.valueOf(text) : text;
     }
 
-    private static long number(Map<String, ? extends @Nullable Object> arguments, String name, long least, long most) {
-        Object value = arguments.get(name);
-        if (value == null) return QueueOptions.NONE;
-        long number = Long.MIN_VALUE;
-        if (value instanceof Unsigned unsigned) number = unsigned.value();
-        else if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte)
-            number = ((Number) value).longValue();
-        if (number < least || number > most)
-            throw invalid(name, "must be a whole number from " + least + " to " + most);
-        return number;
+    private static int deliveries(int redeliveries, QueueOptions queue) {
+        if (redeliveries >= 0) return redeliveries + 1;
+        return queue.isQuorum() ? QueueOptions.UNLIMITED_DELIVERIES : QueueOptions.NONE;
+    }
+
+    /** Returns the argument's value as text. */
+    private static String checked(String name, Object value) {
+        OptionValues values = Objects.requireNonNull(VALUES.get(name));
+        if (values instanceof Numbers range) {
+            long number = wholeNumber(value);
+            if (number >= range.least() && number <= range.most()) return Long.toString(number);
+            throw invalid(name, "must be a whole number from " + range.description());
+        }
+        if (values.equals(Words.FLAG)) {
+            if (value instanceof Boolean) return value.toString();
+            throw invalid(name, "must be a boolean");
+        }
+        if ((value instanceof String || value instanceof Symbol) && values.contains(value.toString()))
+            return value.toString();
+        throw invalid(name, "must be " + values.description());
+    }
+
+    /** {@link Long#MIN_VALUE} for a value of another type. */
+    private static long wholeNumber(Object value) {
+        if (value instanceof Unsigned unsigned) return unsigned.value();
+        boolean isWhole =
+                value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte;
+        return isWhole ? ((Number) value).longValue() : Long.MIN_VALUE;
     }
 
     private static RefusedException invalid(String name, String problem) {

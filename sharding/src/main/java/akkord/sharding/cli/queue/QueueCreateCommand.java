@@ -1,18 +1,22 @@
 package akkord.sharding.cli.queue;
 
 import akkord.protocol.grpc.v1.CreateQueueRequest;
-import akkord.protocol.grpc.v1.QueueKind;
-import akkord.protocol.grpc.v1.QueueSettings;
 import akkord.protocol.grpc.v1.QueueSummary;
+import akkord.protocol.queue.OptionValues;
+import akkord.protocol.queue.QueueOption;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.queue.proto.QueueProtos;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.QueueMethods;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -28,7 +32,6 @@ final class QueueCreateCommand implements Callable<Integer> {
     @Mixin
     private final Connection connection = new Connection();
 
-    @Spec
     private @Nullable CommandSpec spec;
 
     @Parameters(paramLabel = "QUEUE", description = "The name: any text of 1 to 255 bytes.")
@@ -40,74 +43,31 @@ final class QueueCreateCommand implements Callable<Integer> {
     @Option(names = "--auto-delete", description = "Delete the temporary queue when its last consumer has gone.")
     private boolean autoDelete;
 
-    @Option(
-            names = "--delete-unused-after",
-            paramLabel = "DURATION",
-            converter = Millis.class,
-            description = "Delete the queue after this time without consumers, such as 30m.")
-    private @Nullable Long unusedMillis;
-
-    @Option(
-            names = "--max-length",
-            paramLabel = "N",
-            description = "The most ready messages. Above it, the oldest are dropped.")
-    private @Nullable Long lengthMax;
-
-    @Option(names = "--reject-when-full", description = "At --max-length, refuse new messages instead.")
+    @Option(names = "--reject-when-full", description = "Short for --overflow reject-publish.")
     private boolean rejectWhenFull;
 
-    @Option(
-            names = "--ttl",
-            paramLabel = "DURATION",
-            converter = Millis.class,
-            description = "How long a message may wait once it is due.")
-    private @Nullable Long ttlMillis;
-
-    @Option(
-            names = "--max-priority",
-            paramLabel = "N",
-            description = "Deliver by the header akkord-priority, from N (at most 255) down to 0.")
-    private int priorityMax;
-
-    @Option(
-            names = "--delivery-limit",
-            paramLabel = "N",
-            description = "The most deliveries of a message (default: no limit).")
-    private @Nullable Integer deliveryLimit;
-
-    @Option(
-            names = "--retry",
-            paramLabel = "DURATION",
-            converter = Millis.class,
-            description = "The pause after a message's first failed delivery, doubled after each further one.")
-    private long retryMillis;
-
-    @Option(
-            names = "--max-retry",
-            paramLabel = "DURATION",
-            converter = Millis.class,
-            description = "The longest pause (default: 1h).")
-    private @Nullable Long retryMillisMax;
-
-    @Option(names = "--single-active-consumer", description = "Only the oldest consumer gets messages.")
-    private boolean singleActiveConsumer;
-
-    @Option(
-            names = "--dead-letter-queue",
-            paramLabel = "QUEUE",
-            description = "The durable queue that gets rejected, expired and dropped messages.")
-    private String deadLetterQueue = "";
+    /** Adds a flag for each row of the table of queue options. */
+    @Spec
+    void addOptions(CommandSpec own) {
+        spec = own;
+        for (QueueOption option : QueueOption.ALL) {
+            OptionSpec.Builder flag = OptionSpec.builder("--" + option.flag()).description(option.help());
+            if (option.values() instanceof OptionValues.Numbers numbers) {
+                flag.type(Long.class).paramLabel(numbers.isMillis() ? "DURATION" : "N");
+                if (numbers.isMillis()) flag.converters(new Millis());
+            } else if (option.values().equals(OptionValues.Words.FLAG))
+                flag.type(boolean.class).initialValue(false);
+            else flag.type(String.class).paramLabel("NAME");
+            own.addOption(flag.build());
+        }
+    }
 
     @Override
     public Integer call() throws InterruptedException {
         if (autoDelete && !temporary) throw Invocation.misuse(spec, "--auto-delete needs --temporary.");
-        if (rejectWhenFull && lengthMax == null)
-            throw Invocation.misuse(spec, "--reject-when-full needs --max-length.");
-        if (lengthMax != null) Invocation.requireAtLeast(spec, "--max-length", lengthMax, 0);
-        if (deliveryLimit != null) Invocation.requireAtLeast(spec, "--delivery-limit", deliveryLimit, 1);
         CreateQueueRequest request = CreateQueueRequest.newBuilder()
                 .setName(name)
-                .setSettings(settings())
+                .setSettings(QueueProtos.settings(options()))
                 .build();
         try (AkkordClient client = connection.open()) {
             QueueSummary queue = client.call(QueueMethods.CREATE, request).getQueue();
@@ -120,20 +80,24 @@ final class QueueCreateCommand implements Callable<Integer> {
         return 0;
     }
 
-    private QueueSettings settings() {
-        QueueSettings.Builder settings = QueueSettings.newBuilder()
-                .setKind(temporary ? QueueKind.QUEUE_KIND_TEMPORARY : QueueKind.QUEUE_KIND_DURABLE)
-                .setAutoDelete(autoDelete)
-                .setRejectWhenFull(rejectWhenFull)
-                .setMaxPriority(priorityMax)
-                .setRetryMs(retryMillis)
-                .setSingleActiveConsumer(singleActiveConsumer)
-                .setDeadLetterQueue(deadLetterQueue);
-        if (unusedMillis != null) settings.setUnusedMs(unusedMillis);
-        if (lengthMax != null) settings.setMaxLength(lengthMax);
-        if (ttlMillis != null) settings.setTtlMs(ttlMillis);
-        if (deliveryLimit != null) settings.setDeliveryLimit(deliveryLimit);
-        if (retryMillisMax != null) settings.setMaxRetryMs(retryMillisMax);
-        return settings.build();
+    private QueueOptions options() {
+        QueueOptions.Builder given = QueueOptions.builder()
+                .kind(temporary ? QueueOptions.Kind.TEMPORARY : QueueOptions.Kind.DURABLE)
+                .autoDelete(autoDelete);
+        if (rejectWhenFull) given.overflow(QueueOptions.Overflow.REJECT_PUBLISH);
+        for (QueueOption option : QueueOption.ALL) {
+            Object value =
+                    Objects.requireNonNull(spec).findOption(option.flag()).getValue();
+            if (value == null) continue;
+            if (!option.values().contains(value.toString()))
+                throw Invocation.misuse(
+                        spec, "--" + option.flag() + " is " + option.values().description() + ", not " + value + ".");
+            option.set(given, value.toString());
+        }
+        QueueOptions options = given.build();
+        if (options.overflow() != QueueOptions.Overflow.DROP_HEAD && !options.rejectsWhenFull())
+            throw Invocation.misuse(
+                    spec, "A queue that rejects messages when it is full needs --max-length or --max-bytes.");
+        return options;
     }
 }

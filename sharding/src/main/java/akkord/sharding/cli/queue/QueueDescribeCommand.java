@@ -4,6 +4,10 @@ import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.QueueSettings;
 import akkord.protocol.grpc.v1.QueueStatistics;
 import akkord.protocol.grpc.v1.QueueSummary;
+import akkord.protocol.queue.OptionValues;
+import akkord.protocol.queue.QueueOption;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.queue.proto.QueueProtos;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
@@ -91,24 +95,19 @@ final class QueueDescribeCommand implements Callable<Integer> {
     private static Map<String, Object> settings(QueueSettings settings) {
         Map<String, Object> shown = new TreeMap<>();
         if (settings.getAutoDelete()) shown.put("auto-delete", true);
-        if (settings.hasUnusedMs()) shown.put("delete-unused-after", Millis.text(settings.getUnusedMs()));
-        if (settings.hasMaxLength()) shown.put("max-length", settings.getMaxLength());
-        if (settings.hasMaxBytes()) shown.put("max-bytes", settings.getMaxBytes());
         if (settings.getDeadLetterWhenFull()) shown.put("dead-letter-when-full", true);
         if (settings.getRejectWhenFull()) shown.put("reject-when-full", true);
-        if (settings.hasTtlMs()) shown.put("ttl", Millis.text(settings.getTtlMs()));
-        if (settings.getMaxPriority() > 0) shown.put("max-priority", settings.getMaxPriority());
-        if (settings.hasDeliveryLimit()) shown.put("delivery-limit", settings.getDeliveryLimit());
-        if (settings.getRetryMs() > 0) shown.put("retry", Millis.text(settings.getRetryMs()));
-        if (settings.hasMaxRetryMs()) shown.put("max-retry", Millis.text(settings.getMaxRetryMs()));
-        if (settings.getSingleActiveConsumer()) shown.put("single-active-consumer", true);
-        if (!settings.getDeadLetterQueue().isEmpty()) shown.put("dead-letter-queue", settings.getDeadLetterQueue());
-        if (settings.hasDeadLetterExchange())
-            shown.put(
-                    "dead-letter-exchange",
-                    settings.getDeadLetterExchange().isEmpty() ? "(default)" : settings.getDeadLetterExchange());
-        if (settings.hasDeadLetterKey()) shown.put("dead-letter-key", settings.getDeadLetterKey());
+        QueueOptions options = QueueProtos.options(settings);
+        for (QueueOption option : QueueOption.ALL)
+            if (!option.equals(QueueOption.OVERFLOW))
+                option.valueIn(options).ifPresent(value -> shown.put(option.flag(), text(option, value)));
         settings.getArgumentsMap().forEach((argument, value) -> shown.put("argument " + argument, value));
         return shown;
+    }
+
+    private static String text(QueueOption option, String value) {
+        if (option.values() instanceof OptionValues.Numbers numbers && numbers.isMillis())
+            return Millis.text(Long.parseLong(value));
+        return value.isEmpty() ? "(default)" : value;
     }
 }

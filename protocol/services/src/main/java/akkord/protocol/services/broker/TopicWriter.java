@@ -1,5 +1,6 @@
 package akkord.protocol.services.broker;
 
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.services.client.CallFailure;
@@ -95,9 +96,7 @@ final class TopicWriter {
                         CallFailure why = failure != null
                                 ? CallFailure.of(failure)
                                 : receipt.entries().get(index) instanceof Receipt.Failed failed ? failed.why() : null;
-                        if (why != null
-                                && batch.size() > 1
-                                && (why.isTooLarge() || why.reason().equals("INVALID_RECORD")))
+                        if (why != null && batch.size() > 1 && (why.isTooLarge() || why.is(ErrorCode.INVALID_RECORD)))
                             repeated = repeated.thenCompose(earlier -> write(topic, List.of(call), publisher));
                         else complete(call, why);
                     }

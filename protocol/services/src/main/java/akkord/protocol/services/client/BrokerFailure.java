@@ -1,13 +1,15 @@
 package akkord.protocol.services.client;
 
-import akkord.protocol.services.queue.Queues;
+import akkord.protocol.domain.Condition;
+import akkord.protocol.domain.ErrorCode;
 
 /**
  * A failed call of {@code VirtualHost}, {@code Exchanges}, {@code Queues} or {@code Subscription} in the terms of AMQP.
  *
  * @param message a sentence for the client
+ * @param isAtMaximumLength whether the queue is {@link Kind#FULL} by its own maximum length, so that its overflow option has applied
  */
-public record BrokerFailure(Kind kind, String message) {
+public record BrokerFailure(Kind kind, String message, boolean isAtMaximumLength) {
 
     public enum Kind {
         /** The virtual host, exchange, queue or topic does not exist. */
@@ -33,25 +35,17 @@ public record BrokerFailure(Kind kind, String message) {
 
     public static BrokerFailure of(Throwable failure) {
         CallFailure call = CallFailure.of(failure);
-        return new BrokerFailure(kind(call), call.getMessage());
+        return new BrokerFailure(kind(call), call.getMessage(), call.is(Condition.QUEUE_AT_MAXIMUM_LENGTH));
     }
 
-    /** Whether the queue is {@link Kind#FULL} by its own maximum length, so that its overflow option has applied. */
-    public boolean isAtMaximumLength() {
-        return kind == Kind.FULL && !message.contains(Queues.MEMORY_LIMIT);
-    }
-
+    /** Decides by the conditions' codes, which are all that a node of 0.3.0 sends. */
     private static Kind kind(CallFailure call) {
-        return switch (call.reason()) {
-            case "GROUP_MAX_SIZE_REACHED" -> Kind.IN_USE;
-            case "UNRELEASED_INSTANCE_ID" -> Kind.RESOURCE_LOCKED;
-            case "POLICY_VIOLATION" -> Kind.FULL;
-            case "UNSUPPORTED_VERSION" -> Kind.NOT_IMPLEMENTED;
-            case "MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE", "NON_EMPTY_GROUP", "INVALID_RECORD_STATE" ->
-                Kind.PRECONDITION_FAILED;
-            case "UNKNOWN_MEMBER_ID" -> Kind.UNAVAILABLE;
-            default -> call.isRetriable() ? Kind.UNAVAILABLE : byCode(call);
-        };
+        if (call.is(Condition.EXCLUSIVE_CONSUMER.code())) return Kind.IN_USE;
+        if (call.is(Condition.QUEUE_LOCKED.code())) return Kind.RESOURCE_LOCKED;
+        if (call.is(ErrorCode.POLICY_VIOLATION)) return Kind.FULL;
+        if (call.is(ErrorCode.UNSUPPORTED_VERSION)) return Kind.NOT_IMPLEMENTED;
+        if (call.isTooLarge()) return Kind.PRECONDITION_FAILED;
+        return call.isRetriable() || call.is(ErrorCode.UNKNOWN_MEMBER_ID) ? Kind.UNAVAILABLE : byCode(call);
     }
 
     private static Kind byCode(CallFailure call) {

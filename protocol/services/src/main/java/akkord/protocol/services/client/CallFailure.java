@@ -1,31 +1,29 @@
 package akkord.protocol.services.client;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Reason;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.services.common.GrpcStatuses;
+import com.google.common.base.Enums;
 import io.grpc.Status;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A refused or failed call, in a form that a door can map to its own protocol's errors. The message is meant for the client. */
 public final class CallFailure extends RuntimeException {
 
-    /** A {@link #reason}: the topic exists, but has no such partition. */
-    public static final String UNKNOWN_PARTITION = "UNKNOWN_PARTITION";
-
-    /** A {@link #reason}: the position belongs to an earlier topic of the same name. */
-    public static final String TOPIC_RECREATED = "TOPIC_RECREATED";
-
     private static final long serialVersionUID = 1L;
 
     private final Status.Code code;
-    private final String reason;
+    private final transient @Nullable Reason reason;
     private final String message;
 
     CallFailure(Status.Code code, String message) {
-        this(code, "", message);
+        this(code, null, message);
     }
 
-    CallFailure(Status.Code code, String reason, String message) {
+    CallFailure(Status.Code code, @Nullable Reason reason, String message) {
         super(message, null, false, false);
         this.code = code;
         this.reason = reason;
@@ -39,25 +37,30 @@ public final class CallFailure extends RuntimeException {
         Status status = GrpcStatuses.of(cause);
         return new CallFailure(
                 status.getCode(),
-                cause instanceof RefusedException refused
-                        ? refused.refusal().code().name()
-                        : "",
+                cause instanceof RefusedException refused ? refused.refusal().reason() : null,
                 Objects.requireNonNullElse(status.getDescription(), "the call has ended as " + status.getCode()));
     }
 
     /** Converts the refusal of one part of a response. */
     public static CallFailure of(Failure failure) {
         return new CallFailure(
-                Status.fromCodeValue(failure.getCode()).getCode(), failure.getReason(), failure.getMessage());
+                Status.fromCodeValue(failure.getCode()).getCode(),
+                Enums.getIfPresent(ErrorCode.class, failure.getReason()).orNull(),
+                failure.getMessage());
     }
 
     public Status.Code code() {
         return code;
     }
 
-    /** The name of the error in Kafka's protocol, a constant of this class, or empty. */
+    /** Whether the call has failed for that reason. An {@link ErrorCode} also covers the conditions that the ports report with it. */
+    public boolean is(Reason wanted) {
+        return reason != null && (reason.equals(wanted) || reason.code().equals(wanted));
+    }
+
+    /** The name of the error as the gRPC and HTTP ports report it, or empty. Code decides by {@link #is}. */
     public String reason() {
-        return reason;
+        return reason == null ? "" : reason.code().name();
     }
 
     @Override
@@ -66,7 +69,7 @@ public final class CallFailure extends RuntimeException {
     }
 
     public boolean isTooLarge() {
-        return reason.equals("MESSAGE_TOO_LARGE") || reason.equals("RECORD_LIST_TOO_LARGE");
+        return is(ErrorCode.MESSAGE_TOO_LARGE) || is(ErrorCode.RECORD_LIST_TOO_LARGE);
     }
 
     /** Whether the same call may succeed in a moment. */

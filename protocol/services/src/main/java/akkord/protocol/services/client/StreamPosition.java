@@ -1,5 +1,6 @@
 package akkord.protocol.services.client;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.grpc.v1.TopicDescription;
 import io.grpc.Status;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public final class StreamPosition {
         if (!topic.getId().equals(topicId))
             throw new CallFailure(
                     Status.Code.FAILED_PRECONDITION,
-                    CallFailure.TOPIC_RECREATED,
+                    Condition.TOPIC_RECREATED,
                     "the position is in another topic than today's \"" + topic.getName()
                             + "\"; read from beginning or end");
     }

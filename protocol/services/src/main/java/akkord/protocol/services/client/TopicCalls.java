@@ -2,6 +2,7 @@ package akkord.protocol.services.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTopicResponse;
@@ -59,7 +60,7 @@ public record TopicCalls(CallerServices services) {
         if (number < topic.getPartitionsCount()) return topic.getPartitions(number);
         throw new CallFailure(
                 Status.Code.NOT_FOUND,
-                CallFailure.UNKNOWN_PARTITION,
+                Condition.UNKNOWN_PARTITION,
                 "topic \"%s\" has the partitions 0 to %d, not %d"
                         .formatted(topic.getName(), topic.getPartitionsCount() - 1, number));
     }

@@ -15,16 +15,14 @@ import java.util.concurrent.CompletionStage;
  *   <li>TOPIC_AUTHORIZATION_FAILED: the client lacks the right on {@link akkord.protocol.queue.QueueName#topic}
  *   <li>TOPIC_ALREADY_EXISTS: the queue has other options, or a plain topic has its name
  *   <li>INVALID_CONFIG, INVALID_TOPIC_EXCEPTION, INVALID_RECORD: a wrong option, name or header
- *   <li>NON_EMPTY_GROUP: a condition of {@link #delete} does not hold
- *   <li>GROUP_MAX_SIZE_REACHED: an exclusive consumer is in the way, or the queue has too many consumers
- *   <li>UNRELEASED_INSTANCE_ID: the queue is exclusive to another connection
- *   <li>POLICY_VIOLATION: the queue is full and rejects publishes
+ *   <li>QUEUE_IN_USE, QUEUE_NOT_EMPTY: a condition of {@link #delete} does not hold
+ *   <li>EXCLUSIVE_CONSUMER: an exclusive consumer is in the way
+ *   <li>GROUP_MAX_SIZE_REACHED: the queue has too many consumers
+ *   <li>QUEUE_LOCKED: the queue is exclusive to another connection
+ *   <li>QUEUE_AT_MAXIMUM_LENGTH, QUEUE_OUT_OF_MEMORY: the queue is full and rejects publishes
  * </ul>
  */
 public interface Queues extends AutoCloseable {
-
-    /** Named in the POLICY_VIOLATION of a temporary queue that has reached the node's limit and not its own. No error code says that. */
-    String MEMORY_LIMIT = "akkord.temporary-queues.queue-size-max";
 
     /** A condition under which {@link #delete} proceeds. */
     enum Precondition {

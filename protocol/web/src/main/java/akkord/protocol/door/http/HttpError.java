@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
+import akkord.protocol.domain.Condition;
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.door.grpc.port.PortStatuses;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.schema.SchemaException;
@@ -57,12 +59,10 @@ public final class HttpError extends RuntimeException {
 
     private static int code(CallFailure failure) {
         if (failure.isTooLarge()) return 413;
-        return switch (failure.reason()) {
-            case "UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID" -> 40401;
-            case CallFailure.UNKNOWN_PARTITION -> 40402;
-            case CallFailure.TOPIC_RECREATED -> 410;
-            default -> code(failure.code());
-        };
+        if (failure.is(Condition.UNKNOWN_PARTITION)) return 40402;
+        if (failure.is(Condition.TOPIC_RECREATED)) return 410;
+        if (failure.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) || failure.is(ErrorCode.UNKNOWN_TOPIC_ID)) return 40401;
+        return code(failure.code());
     }
 
     private static int code(Status.Code status) {

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
@@ -53,7 +54,7 @@ final class PartitionWriter {
         return switch (failure.code()) {
             case INVALID_ARGUMENT ->
                 new Outcome.Refused(new Reason(
-                        failure.reason().equals("INVALID_RECORD")
+                        failure.is(ErrorCode.INVALID_RECORD)
                                 ? ReasonCode.PAYLOAD_FORMAT_INVALID
                                 : ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                         failure.getMessage()));

@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.queue.DeathReason;
@@ -90,7 +91,7 @@ final class DurableSession implements Queues {
             CompletionStage<Void> written = node.writer.append(queue, messages);
             if (queue.options().overflow() != QueueOptions.Overflow.REJECT_PUBLISH_DLX) return written;
             return written.whenComplete((done, failure) -> {
-                if (failure != null && GrpcStatuses.refusal(failure).code() == ErrorCode.POLICY_VIOLATION)
+                if (failure != null && GrpcStatuses.refusal(failure).condition() == Condition.QUEUE_AT_MAXIMUM_LENGTH)
                     messages.forEach(refused -> node.letters.write(queue, refused, DeathReason.MAXLEN));
             });
         });
@@ -100,7 +101,7 @@ final class DurableSession implements Queues {
     public CompletionStage<Subscription> consume(String name, ConsumeOptions options, DeliveryListener listener) {
         return with(
                 name,
-                queue -> queue.options().priorityMax() == 0
+                queue -> !queue.options().hasPriorities()
                         ? subscribe(queue, options, listener).start()
                         : subscribeAfterCatchUp(queue, options, listener));
     }
@@ -176,7 +177,7 @@ final class DurableSession implements Queues {
                 : counts.ready() + counts.held() + counts.delayed();
         if (inTheWay > 0)
             throw new RefusedException(
-                    ErrorCode.NON_EMPTY_GROUP,
+                    condition == Precondition.UNUSED ? Condition.QUEUE_IN_USE : Condition.QUEUE_NOT_EMPTY,
                     "the queue \"" + name + "\" has " + inTheWay
                             + (condition == Precondition.UNUSED ? " consumers" : " messages"));
     }

@@ -8,6 +8,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
@@ -65,17 +66,18 @@ final class QueueCatalog {
             throw new RefusedException(
                     ErrorCode.INVALID_CONFIG,
                     "a durable queue can be neither exclusive nor deleted with its last consumer");
-        QueueConfig wanted = new QueueConfig(name, options);
+        boolean storesType = context.metadata().image().allows(Feature.QUORUM_DEFAULTS);
+        QueueConfig wanted =
+                new QueueConfig(name, storesType ? options : options.withArgument(QueueOptions.TYPE_ARGUMENT, null));
         return find(name)
                 .<CompletionStage<StoredQueue>>map(CompletableFuture::completedFuture)
                 .orElseGet(() -> create(wanted))
                 .thenApply(queue -> {
-                    if (queue.options().equals(options)) return queue;
+                    Optional<String> conflict = queue.options().conflictWith(options);
+                    if (conflict.isEmpty()) return queue;
                     throw new RefusedException(
                             ErrorCode.TOPIC_ALREADY_EXISTS,
-                            "the queue \"" + name + "\" exists with other options: it has "
-                                    + new QueueConfig(name, queue.options()).text() + ", and the declaration has "
-                                    + wanted.text());
+                            "the queue \"" + name + "\" exists with other options: " + conflict.get());
                 });
     }
 

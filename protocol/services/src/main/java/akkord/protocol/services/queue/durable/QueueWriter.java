@@ -1,6 +1,7 @@
 package akkord.protocol.services.queue.durable;
 
 import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
@@ -163,7 +164,7 @@ final class QueueWriter {
                 admitted.add(call);
             } else
                 call.complete(new RefusedException(
-                        ErrorCode.POLICY_VIOLATION,
+                        Condition.QUEUE_AT_MAXIMUM_LENGTH,
                         "the queue \"" + queue.name() + "\" is full: it takes "
                                 + queue.options().capacityText()));
         }

@@ -4,6 +4,7 @@ import static akkord.protocol.services.queue.temporary.QueueRoutes.request;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.Instance;
@@ -140,11 +141,11 @@ final class ConnectionAccess implements Queues {
      */
     private static Throwable asFullIfUsedUp(String name, Throwable failure) {
         return GrpcStatuses.cause(failure) instanceof RefusedException refused
-                        && refused.refusal().message().equals(HostMemory.USED_UP)
+                        && refused.refusal().condition() == Condition.QUEUE_MEMORY_USED_UP
                 ? new RefusedException(
-                        ErrorCode.POLICY_VIOLATION,
+                        Condition.QUEUE_OUT_OF_MEMORY,
                         "the queue \"" + name + "\" is full: the temporary queues of its node have used up their memory"
-                                + " (akkord.memory, " + MEMORY_LIMIT + ")")
+                                + " (akkord.memory, akkord.temporary-queues.queue-size-max)")
                 : failure;
     }
 

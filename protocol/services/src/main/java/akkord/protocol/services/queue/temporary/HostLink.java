@@ -1,10 +1,12 @@
 package akkord.protocol.services.queue.temporary;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.QueueFrame;
 import akkord.protocol.services.queue.temporary.QueueHost.Owner;
+import com.google.common.base.Enums;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,14 +74,14 @@ final class HostLink {
         if (frame.getKind() == QueueFrame.Kind.KIND_RESPONSE) {
             Pending request = pending.remove(frame.getNumber());
             if (request == null) return;
-            if (frame.hasError()) request.response.completeExceptionally(refusal(frame.getError()));
+            if (frame.hasError()) request.response.completeExceptionally(refusal(frame));
             else request.response.complete(frame);
             return;
         }
         Receiver consumer = consumers.get(frame.getConsumer());
         if (consumer == null) return;
         if (frame.getKind() == QueueFrame.Kind.KIND_DELIVER) consumer.deliver(frame);
-        else if (frame.getKind() == QueueFrame.Kind.KIND_CANCEL) consumer.cancel(refusal(frame.getError()));
+        else if (frame.getKind() == QueueFrame.Kind.KIND_CANCEL) consumer.cancel(refusal(frame));
     }
 
     /** Returns whether a request has waited for more than {@code ticksMax}. */
@@ -113,7 +115,11 @@ final class HostLink {
         return !pending.isEmpty();
     }
 
-    private static RefusedException refusal(Failure failure) {
-        return new RefusedException(ErrorCode.valueOf(failure.getReason()), failure.getMessage());
+    private static RefusedException refusal(QueueFrame frame) {
+        Condition condition =
+                Enums.getIfPresent(Condition.class, frame.getCondition()).orNull();
+        Failure error = frame.getError();
+        return new RefusedException(
+                condition == null ? ErrorCode.valueOf(error.getReason()) : condition, error.getMessage());
     }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.temporary;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.memory.MemoryAccount;
@@ -8,10 +9,6 @@ import akkord.protocol.memory.core.Pool;
 
 /** Counts a node's temporary queues in its memory budget. A few large queues cannot shut out the small ones, such as reply queues. */
 final class HostMemory {
-
-    /** The refusal when the queues themselves hold the memory. That lasts for as long as their consumers do not read. */
-    static final String USED_UP =
-            "the memory for temporary queues is used up on the queue's node (akkord.memory); try again";
 
     private final MemoryBudget budget;
     private final MemoryAccount account;
@@ -29,7 +26,9 @@ final class HostMemory {
         long poolBytes = budget.limits().max(Pool.TEMPORARY_QUEUES);
         boolean isSmall = queueBytes + more <= smallQueueBytesMax;
         if (bytes + more > (isSmall ? poolBytes : poolBytes / 4 * 3))
-            throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, USED_UP);
+            throw new RefusedException(
+                    Condition.QUEUE_MEMORY_USED_UP,
+                    "the memory for temporary queues is used up on the queue's node (akkord.memory); try again");
         if (!isSmall && more > budget.available(Pool.TEMPORARY_QUEUES))
             throw new RefusedException(
                     ErrorCode.LEADER_NOT_AVAILABLE,

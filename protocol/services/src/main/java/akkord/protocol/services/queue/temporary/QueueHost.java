@@ -3,7 +3,9 @@ package akkord.protocol.services.queue.temporary;
 import static akkord.protocol.grpc.v1.QueueFrame.Kind.KIND_CANCEL;
 import static akkord.protocol.grpc.v1.QueueFrame.Kind.KIND_DELIVER;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Reason;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.QueueFrame;
@@ -18,7 +20,6 @@ import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueDescription;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.QueueMessage;
-import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.proto.QueueProtos;
 import akkord.protocol.services.queue.temporary.core.MemoryQueue;
 import java.util.ArrayList;
@@ -187,7 +188,7 @@ final class QueueHost {
         boolean isOpenToAll = request.getKind() == QueueFrame.Kind.KIND_PUBLISH
                 || (request.getKind() == QueueFrame.Kind.KIND_DESCRIBE && !request.getBinds());
         if (!isOpenToAll && hosted.owner != null && !hosted.owner.equals(from))
-            throw hosted.refusal(ErrorCode.UNRELEASED_INSTANCE_ID, "is exclusive to another connection");
+            throw hosted.refusal(Condition.QUEUE_LOCKED, "is exclusive to another connection");
         hosted.isBound |= request.getBinds();
         if (request.getBinds()) response.setQueueId(hosted.id);
         switch (request.getKind()) {
@@ -223,8 +224,12 @@ final class QueueHost {
     }
 
     private QueueInfo redeclare(Hosted hosted, QueueFrame request) {
-        if (!hosted.info.options().equals(QueueProtos.options(request.getSettings())))
-            throw hosted.refusal(ErrorCode.TOPIC_ALREADY_EXISTS, "exists with other options: " + hosted.info.options());
+        hosted.info
+                .options()
+                .conflictWith(QueueProtos.options(request.getSettings()))
+                .ifPresent(conflict -> {
+                    throw hosted.refusal(ErrorCode.TOPIC_ALREADY_EXISTS, "exists with other options: " + conflict);
+                });
         hosted.queue.touch(clock.getAsLong());
         return hosted.info;
     }
@@ -235,9 +240,9 @@ final class QueueHost {
         long bytes = messages.stream().mapToLong(MemoryQueue::heapBytes).sum();
         if (hosted.queue.bytes() + bytes > settings.queueBytesMax())
             throw hosted.refusal(
-                    ErrorCode.POLICY_VIOLATION,
-                    "is full: a temporary queue holds at most " + settings.queueBytesMax() + " bytes ("
-                            + Queues.MEMORY_LIMIT + ")");
+                    Condition.QUEUE_OUT_OF_MEMORY,
+                    "is full: a temporary queue holds at most " + settings.queueBytesMax()
+                            + " bytes (akkord.temporary-queues.queue-size-max)");
         memory.check(hosted.queue.bytes(), bytes);
         hosted.queue.publish(messages, clock.getAsLong());
     }
@@ -261,9 +266,9 @@ final class QueueHost {
     private long delete(Hosted hosted, QueueFrame request) {
         QueueCounts counts = hosted.queue.counts();
         if (request.getIfUnused() && counts.consumers() > 0)
-            throw hosted.refusal(ErrorCode.NON_EMPTY_GROUP, "has consumers");
+            throw hosted.refusal(Condition.QUEUE_IN_USE, "has consumers");
         if (request.getIfEmpty() && counts.ready() + counts.delayed() + counts.held() > 0)
-            throw hosted.refusal(ErrorCode.NON_EMPTY_GROUP, "is not empty");
+            throw hosted.refusal(Condition.QUEUE_NOT_EMPTY, "is not empty");
         delete(hosted, "was deleted");
         return counts.ready();
     }
@@ -356,8 +361,8 @@ final class QueueHost {
             if (info.options().hasDeadLetters()) deadLetters.add(info, message, reason);
         }
 
-        RefusedException refusal(ErrorCode code, String predicate) {
-            return new RefusedException(code, "queue \"" + info.name() + "\" " + predicate);
+        RefusedException refusal(Reason reason, String predicate) {
+            return new RefusedException(reason, "queue \"" + info.name() + "\" " + predicate);
         }
     }
 }

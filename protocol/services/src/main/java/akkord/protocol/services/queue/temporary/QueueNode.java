@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.temporary;
 
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.exchange.Instance;
 import akkord.protocol.grpc.v1.QueueFrame;
 import akkord.protocol.memory.MemoryBudget;
@@ -256,7 +257,9 @@ final class QueueNode implements Nodes {
                 default -> host.handle(session, from, request);
             };
         } catch (RuntimeException failure) {
-            response = QueueFrame.newBuilder().setError(GrpcStatuses.failure(GrpcStatuses.refusal(failure)));
+            Refusal why = GrpcStatuses.refusal(failure);
+            response = QueueFrame.newBuilder().setError(GrpcStatuses.failure(why));
+            if (why.condition() != null) response.setCondition(why.condition().name());
         }
         if (request.getKind() != QueueFrame.Kind.KIND_WRITTEN)
             session.send(response.setKind(QueueFrame.Kind.KIND_RESPONSE)

@@ -16,6 +16,7 @@ import akkord.protocol.services.client.Client;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
 import io.grpc.Status;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Finds the queue or topic of a destination, and creates it with the client's rights where the dialect says so. Any thread, unless stated. */
@@ -62,12 +63,12 @@ public record Declarations(Client client, Queues queues, DefaultHost host) {
                 return queues.declare(name, QueueHeaders.applyTo(QueueOptions.DURABLE, frame));
             if (found.isEmpty())
                 throw new StompException(Status.Code.NOT_FOUND, "there is no queue " + StompException.quoted(name));
-            QueueOptions existing = found.get().options();
-            if (declares && !QueueHeaders.applyTo(existing, frame).equals(existing))
+            Optional<String> conflict =
+                    declares ? QueueHeaders.conflict(found.get().options(), frame) : Optional.empty();
+            if (conflict.isPresent())
                 throw new StompException(
                         Status.Code.ALREADY_EXISTS,
-                        "the queue " + StompException.quoted(name)
-                                + " exists with other options than the headers ask for");
+                        "the queue " + StompException.quoted(name) + " exists with other options: " + conflict.get());
             return completedFuture(found.get());
         });
     }

@@ -1,57 +1,66 @@
 package akkord.protocol.door.stomp.destination;
 
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.door.stomp.frame.Frame;
-import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.door.stomp.frame.StompException;
+import akkord.protocol.queue.QueueOption;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.QueueOptions.Kind;
-import akkord.protocol.queue.QueueOptions.Overflow;
+import akkord.protocol.queue.field.QueueArguments;
+import java.util.Map;
+import java.util.Optional;
 
-/** Reads a queue's options from RabbitMQ's headers of SEND and SUBSCRIBE. */
+/** Reads a queue's options from RabbitMQ's headers of SEND and SUBSCRIBE, which are the arguments of AMQP as text. */
 final class QueueHeaders {
 
-    private static final long MAX = MessageHeaders.NUMBER_MAX;
+    private static final String EXCHANGE = "x-dead-letter-exchange";
+    private static final String KEY = "x-dead-letter-routing-key";
 
     private QueueHeaders() {}
 
     /** {@code base} with the options that the frame sets. */
     static QueueOptions applyTo(QueueOptions base, Frame frame) {
-        String exchange = frame.header("x-dead-letter-exchange");
-        String key = frame.header("x-dead-letter-routing-key");
-        // The default exchange with a routing key names one queue, for which letters wait while it is missing.
-        boolean isToQueue = base.deadLetterExchange() == null && (exchange == null || exchange.isEmpty());
+        return applyTo(base, frame, QueueArguments.fromText(frame.headers()));
+    }
+
+    /** Why the frame's headers contradict an existing queue. Options that the frame omits are not compared. */
+    static Optional<String> conflict(QueueOptions existing, Frame frame) {
+        Map<String, Object> arguments = QueueArguments.fromText(frame.headers());
+        // 0.3.0 stored this header as the number of deliveries, which is one less than it means.
+        arguments.remove(QueueOption.DELIVERY_LIMIT.argument(), (long) existing.deliveryLimit());
+        QueueOptions asked = applyTo(existing, frame, arguments);
+        return asked.equals(existing) ? Optional.empty() : existing.conflictWith(asked);
+    }
+
+    private static QueueOptions applyTo(QueueOptions base, Frame frame, Map<String, Object> arguments) {
+        boolean wasDurable = QueueArguments.isDeclaredDurable(base);
+        boolean wasExclusive = base.kind() == Kind.EXCLUSIVE;
+        boolean durable = frame.flag("durable", wasDurable);
+        boolean exclusive = frame.flag("exclusive", wasExclusive);
         boolean autoDelete = frame.flag("auto-delete", base.autoDelete());
-        return new QueueOptions(
-                kind(base.kind(), autoDelete, frame),
-                autoDelete,
-                frame.number("x-expires", MAX, base.unusedMillis()),
-                frame.number("x-max-length", MAX, base.lengthMax()),
-                frame.number("x-max-length-bytes", MAX, base.bytesMax()),
-                overflow(base.overflow(), frame),
-                frame.number("x-message-ttl", MAX, base.ttlMillis()),
-                (int) frame.number("x-max-priority", 255, base.priorityMax()),
-                (int) frame.number("x-delivery-limit", Integer.MAX_VALUE, base.deliveryLimit()),
-                frame.number("akkord-retry-ms", MAX, base.retryMillis()),
-                frame.number("akkord-retry-max-ms", MAX, base.retryMillisMax()),
-                frame.flag("x-single-active-consumer", base.singleActiveConsumer()),
-                isToQueue && key != null ? key : base.deadLetterQueue(),
-                isToQueue || exchange == null ? base.deadLetterExchange() : exchange,
-                isToQueue || key == null ? base.deadLetterKey() : key,
-                base.arguments());
+        if (arguments.isEmpty()
+                && durable == wasDurable
+                && exclusive == wasExclusive
+                && autoDelete == base.autoDelete()) return base;
+        QueueOptions options = QueueArguments.withLifetime(base, durable, exclusive, autoDelete);
+        if (arguments.containsKey(EXCHANGE)) options = withoutDeadLetterQueue(options);
+        // A routing key without an exchange names the queue for dead letters.
+        else if (base.deadLetterExchange() == null && arguments.remove(KEY) instanceof String queue)
+            options = options.toBuilder().deadLetterQueue(queue).build();
+        try {
+            return QueueArguments.applyTo(options, arguments);
+        } catch (RefusedException wrong) {
+            throw StompException.invalid(wrong.refusal().message());
+        }
     }
 
-    private static Kind kind(Kind base, boolean autoDelete, Frame frame) {
-        if (frame.flag("exclusive", base == Kind.EXCLUSIVE)) return Kind.EXCLUSIVE;
-        return frame.flag("durable", base == Kind.DURABLE) && !autoDelete ? Kind.DURABLE : Kind.TEMPORARY;
-    }
-
-    private static Overflow overflow(Overflow base, Frame frame) {
-        String value = frame.header("x-overflow");
-        if (value == null) return base;
-        return switch (value) {
-            case "drop-head" -> Overflow.DROP_HEAD;
-            case "reject-publish" -> Overflow.REJECT_PUBLISH;
-            case "reject-publish-dlx" -> Overflow.REJECT_PUBLISH_DLX;
-            default -> throw frame.wrong("x-overflow", "drop-head, reject-publish or reject-publish-dlx");
-        };
+    /** Says the same with the default exchange and a key, which the frame's headers can then replace. */
+    private static QueueOptions withoutDeadLetterQueue(QueueOptions options) {
+        if (options.deadLetterQueue().isEmpty()) return options;
+        return options.toBuilder()
+                .deadLetterQueue("")
+                .deadLetterExchange("")
+                .deadLetterKey(options.deadLetterQueue())
+                .build();
     }
 }

@@ -3,6 +3,7 @@ package akkord.protocol.door.stomp.subscription;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
@@ -79,8 +80,8 @@ final class DurableGroup {
                 .thenCompose(groups::delete)
                 .<Void>thenApply(deleted -> null)
                 .exceptionallyCompose(failure -> {
-                    if (!CallFailure.of(failure).reason().equals("NON_EMPTY_GROUP")
-                            || System.nanoTime() - deadlineNanos > 0) return failedFuture(failure);
+                    if (!CallFailure.of(failure).is(ErrorCode.NON_EMPTY_GROUP) || System.nanoTime() - deadlineNanos > 0)
+                        return failedFuture(failure);
                     return completedFuture(deadlineNanos).thenComposeAsync(this::delete, afterPause);
                 });
     }

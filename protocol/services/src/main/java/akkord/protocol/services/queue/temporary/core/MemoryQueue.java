@@ -2,6 +2,7 @@ package akkord.protocol.services.queue.temporary.core;
 
 import static akkord.protocol.queue.QueueOptions.NONE;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.offsets.OffsetSet;
@@ -120,7 +121,7 @@ public final class MemoryQueue<C> {
             if (options.overflow() == QueueOptions.Overflow.REJECT_PUBLISH_DLX)
                 messages.forEach(refused -> effects.deadLetter(refused, DeathReason.MAXLEN));
             throw new RefusedException(
-                    ErrorCode.POLICY_VIOLATION,
+                    Condition.QUEUE_AT_MAXIMUM_LENGTH,
                     "queue \"" + name + "\" is full: it takes at most " + options.capacityText());
         }
         for (QueueMessage message : messages) {
@@ -140,7 +141,7 @@ public final class MemoryQueue<C> {
         boolean hasExclusive = exclusive != null && (exclusive.prefetch > 0 || !exclusive.hasListened);
         if (hasExclusive || (wanted.exclusive() && listening > 0))
             throw new RefusedException(
-                    ErrorCode.GROUP_MAX_SIZE_REACHED,
+                    Condition.EXCLUSIVE_CONSUMER,
                     "queue \"" + name + "\" has "
                             + (hasExclusive ? "an exclusive consumer" : "consumers, so it takes no exclusive one"));
         Consumer consumer = new Consumer(wanted.priority());
@@ -362,7 +363,7 @@ public final class MemoryQueue<C> {
             case RELEASE, SKIP -> requeue(message, 0, nowMillis);
             case REQUEUE -> {
                 if (message.failures < Integer.MAX_VALUE) message.failures++;
-                if (options.deliveryLimit() != NONE && message.failures >= options.deliveryLimit())
+                if (options.deliveriesMax() != NONE && message.failures >= options.deliveriesMax())
                     deadLetter(message, DeathReason.DELIVERY_LIMIT);
                 else requeue(message, options.retryPauseMillis(message.failures), nowMillis);
             }
