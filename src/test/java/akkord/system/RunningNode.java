@@ -39,6 +39,7 @@ public final class RunningNode implements AutoCloseable {
     private final int counterPort;
     private final boolean isOneOfSeveral;
     private Path checkout = Akkord.home();
+    private String heap = "";
     private Process process;
     private volatile CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
@@ -64,6 +65,13 @@ public final class RunningNode implements AutoCloseable {
     /** Starts node 1 on that folder and waits until it serves. @param options more of {@code akkord start} */
     public static RunningNode start(Path data, String... options) {
         return new RunningNode(1, LOCALHOST, data, List.of(options), false).restart();
+    }
+
+    /** @param heap as in {@code AKKORD_HEAP} */
+    public static RunningNode startWithHeap(String heap, Path data, String... options) {
+        RunningNode node = new RunningNode(1, LOCALHOST, data, List.of(options), false);
+        node.heap = heap;
+        return node.restart();
     }
 
     /** One of several nodes; not started yet. */
@@ -115,6 +123,7 @@ public final class RunningNode implements AutoCloseable {
             if (!checkout.equals(Akkord.home())) builder.environment().put("AKKORD_ARCHIVE", "off");
             // several on one machine must fit beside each other
             if (isOneOfSeveral) builder.environment().put("AKKORD_HEAP", CLUSTERED_HEAP);
+            if (!heap.isEmpty()) builder.environment().put("AKKORD_HEAP", heap);
             if (loadsCounters()) Akkord.addJvmOptions(builder, counterOptions());
             process = builder.start();
             ready = new CompletableFuture<>();

@@ -37,9 +37,13 @@ public final class Bytes {
 
     /** Adds the other bytes after their length as a variable byte integer. */
     public Bytes sized(Bytes other) {
-        int rest = other.out.size();
+        return variable(other.out.size()).raw(other.array());
+    }
+
+    public Bytes variable(int value) {
+        int rest = value;
         for (; rest >= 0x80; rest >>= 7) add(rest & 0x7F | 0x80);
-        return add(rest).raw(other.array());
+        return add(rest);
     }
 
     /** These bytes as the body of a packet. */

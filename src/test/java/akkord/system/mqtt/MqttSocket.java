@@ -70,6 +70,11 @@ public final class MqttSocket implements AutoCloseable {
             return this;
         }
 
+        public Options retainWill() {
+            flags |= 0x20;
+            return this;
+        }
+
         public Options login(String user, String password) {
             flags |= 0xC0;
             login.text(user).text(password);
@@ -233,9 +238,13 @@ public final class MqttSocket implements AutoCloseable {
         close();
     }
 
-    public synchronized MqttSocket write(Bytes bytes) {
+    public MqttSocket write(Bytes bytes) {
+        return write(bytes.array());
+    }
+
+    public synchronized MqttSocket write(byte[] bytes) {
         try {
-            socket.getOutputStream().write(bytes.array());
+            socket.getOutputStream().write(bytes);
             return this;
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

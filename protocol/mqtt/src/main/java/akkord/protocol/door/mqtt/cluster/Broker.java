@@ -8,6 +8,7 @@ import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
+import akkord.protocol.door.mqtt.state.SessionLimit;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.memory.MemoryAccount;
@@ -21,6 +22,7 @@ import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.FanOut;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.time.SteadyTime;
 import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.MoreExecutors;
 import java.time.Duration;
@@ -53,6 +55,7 @@ public final class Broker {
     private final Writers writers;
     private final StateStore state;
     private final RetainedStore retained;
+    private final SessionLimit sessionLimit;
     private final MessageLog log;
     private final LiveNodes nodes;
     private final FanOut fanOut;
@@ -88,13 +91,16 @@ public final class Broker {
         writers = new Writers(node, metadata, settings, system.executionContext());
         StateStore store = new StateStore(writers, settings.defaultTopic());
         state = store;
-        retained = new RetainedStore(settings.retainedBytesMax());
+        sessionLimit = new SessionLimit(store::sessions, settings.sessionsBytesMax());
+        retained = new RetainedStore(
+                settings.retainedBytesMax(), () -> store.nodes().size());
         log = new MessageLog(
                 writers,
                 services.sequencedWrites(),
                 metadata,
                 new TopicConfigs(live),
                 state::routes,
+                retained.limit(),
                 new WillRights(state, services.security().authorizer()),
                 services.routing());
         nodes = new LiveNodes(nodeId, metadata, settings.nodeTimeout(), state.nodes());
@@ -133,7 +139,7 @@ public final class Broker {
         if (loading != null && !loading.isCompletedExceptionally() && state.isLoaded() && topics.allExist())
             return loading;
         loading = started.thenComposeAsync(open -> create(), system.executionContext())
-                .thenCompose(created -> state.load().thenCombine(retained.sync(), (loaded, synced) -> loaded))
+                .thenCompose(created -> state.load().thenCombine(retained.load(), (loaded, synced) -> loaded))
                 .thenRun(() -> {
                     readRoutedTopics();
                     sweepSoon();
@@ -198,6 +204,10 @@ public final class Broker {
 
     public StateStore state() {
         return state;
+    }
+
+    public SessionLimit sessionLimit() {
+        return sessionLimit;
     }
 
     public RetainedStore retained() {
@@ -270,6 +280,7 @@ public final class Broker {
                     state.update(List.of(StateKey.node(nodes.self().getId()).set(nodes.self())));
         long sessions = upkeep.reviewAll();
         shares.sweep();
+        retained.limit().expireReservations(SteadyTime.millis());
         if (++sweeps % SWEEPS_PER_CLEANUP == 0) {
             retained.messages().removeExpired(System.currentTimeMillis());
             writers.forgetDeletedTopics();

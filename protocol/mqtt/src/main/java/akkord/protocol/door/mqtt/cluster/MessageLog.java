@@ -9,6 +9,7 @@ import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.door.mqtt.state.RetainedLimit;
 import akkord.protocol.door.mqtt.state.Routes;
 import akkord.protocol.grpc.v1.MqttSlot;
 import akkord.protocol.grpc.v1.NewRecord;
@@ -19,6 +20,7 @@ import akkord.protocol.services.client.Routing;
 import akkord.protocol.services.client.SequencedWrites;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
+import akkord.protocol.time.SteadyTime;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
@@ -35,6 +37,7 @@ public final class MessageLog {
     private final MetadataCache metadata;
     private final TopicConfigs configs;
     private final Supplier<Routes> routes;
+    private final RetainedLimit retainedLimit;
     private final WillRights wills;
     /** Every message has a key, so the location of leaders plays no part. */
     private final Routing routing;
@@ -45,6 +48,7 @@ public final class MessageLog {
             MetadataCache metadata,
             TopicConfigs configs,
             Supplier<Routes> routes,
+            RetainedLimit retainedLimit,
             WillRights wills,
             Routing routing) {
         this.routing = routing;
@@ -53,6 +57,7 @@ public final class MessageLog {
         this.metadata = metadata;
         this.configs = configs;
         this.routes = routes;
+        this.retainedLimit = retainedLimit;
         this.wills = wills;
     }
 
@@ -98,6 +103,11 @@ public final class MessageLog {
     }
 
     public void retain(Message message, OptionalLong sentAt, Lane lane, Consumer<Outcome> done) {
+        Reason refusal = retainedLimit.reserve(message, SteadyTime.millis());
+        if (refusal != null) {
+            done.accept(new Outcome.Refused(refusal));
+            return;
+        }
         NewRecord record = MessageRecords.retainedRecord(message, sentAt);
         writers.write(new TopicPartition(MqttTopics.RETAINED, 0), List.of(record), lane, done);
     }
@@ -131,12 +141,12 @@ public final class MessageLog {
             return;
         }
         Lane lane = new Lane();
-        Runnable append = () -> append(will, partitionOf(will), List.of(), lane, done);
-        if (!will.retain()) append.run();
+        Consumer<Message> append = message -> append(message, partitionOf(will), List.of(), lane, done);
+        if (!will.retain()) append.accept(will);
         else
             retain(will, OptionalLong.empty(), lane, retained -> {
                 if (retained instanceof Outcome.Unknown) done.accept(retained);
-                else append.run();
+                else append.accept(retained instanceof Outcome.Refused ? will.notRetained() : will);
             });
     }
 }

@@ -4,9 +4,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
-import akkord.protocol.door.mqtt.packet.Reason;
-import akkord.protocol.door.mqtt.packet.ReasonCode;
-import akkord.protocol.door.mqtt.state.RetainedMessage;
+import akkord.protocol.door.mqtt.state.RetainedLimit;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
@@ -16,18 +14,20 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The node's copy of the topic of retained messages. Any thread. */
 public final class RetainedStore implements TopicFollower.Listener {
 
     private final RetainedMessages messages = new RetainedMessages();
-    private final long bytesMax;
+    private final RetainedLimit limit;
     private volatile @Nullable TopicFollower follower;
     private volatile long endOffset;
+    private volatile boolean isLoaded;
 
-    RetainedStore(long bytesMax) {
-        this.bytesMax = bytesMax;
+    RetainedStore(long bytesMax, IntSupplier nodes) {
+        limit = new RetainedLimit(messages, bytesMax, nodes);
     }
 
     public RetainedMessages messages() {
@@ -44,17 +44,13 @@ public final class RetainedStore implements TopicFollower.Listener {
         return Objects.requireNonNull(follower, "the store is started").sync();
     }
 
-    /** At the limit a message is refused, never dropped. One that replaces a message of at least its size is always accepted. */
-    public @Nullable Reason refusal(Message message) {
-        if (message.payload().isEmpty() || messages.bytes() + message.weight() <= bytesMax) return null;
-        RetainedMessage replaced = messages.get(message.topic());
-        long growth =
-                message.weight() - (replaced == null ? 0 : replaced.message().weight());
-        if (growth <= 0 || messages.bytes() + growth <= bytesMax) return null;
-        return new Reason(
-                ReasonCode.QUOTA_EXCEEDED,
-                "the retained messages have reached their limit of " + bytesMax
-                        + " bytes (akkord.mqtt.retained-size-max)");
+    RetainedLimit limit() {
+        return limit;
+    }
+
+    /** The messages that are stored already are kept whatever the limit. */
+    CompletionStage<Void> load() {
+        return sync().thenRun(() -> isLoaded = true);
     }
 
     @Override
@@ -72,7 +68,7 @@ public final class RetainedStore implements TopicFollower.Listener {
             Message message = MessageRecords.message(topic, copy(record.getValue()), headers);
             // The topic keeps expired messages, which no limit has counted, so together they may exceed the heap.
             messages.set(
-                    message.hasExpired(nowMillis)
+                    message.hasExpired(nowMillis) || (isLoaded && !limit.arrived(message))
                             ? MessageRecords.message(topic, ByteString.EMPTY, List.of())
                             : message,
                     MessageRecords.sentAt(record));

@@ -21,9 +21,6 @@ final class Admission {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** A client that has a session may bring a will of this size even when the sessions have reached their limit. */
-    private static final int SMALL_WILL_BYTES = 1024;
-
     private Admission() {}
 
     static long newToken() {
@@ -71,21 +68,11 @@ final class Admission {
                 "MQTT's topics are not available: " + CallFailure.of(failure).getMessage());
     }
 
-    static @Nullable Reason refusalOfSession(Broker broker, Connect connect, Identity identity) {
+    static @Nullable Reason refusalOfSession(Broker broker, Identity identity) {
         Owners owners = broker.state().sessions().get(identity.clientId());
         if (broker.settings().session().bindsSessionsToUsers()
                 && owners.belongsToOtherThan(identity.principal(), System.currentTimeMillis()))
             return Session.OTHER_USER;
-        boolean hasLargeWill =
-                connect.will() != null && connect.will().message().weight() > SMALL_WILL_BYTES;
-        return owners.current() == null || hasLargeWill ? refusalIfFull(broker) : null;
-    }
-
-    static @Nullable Reason refusalIfFull(Broker broker) {
-        long max = broker.settings().sessionsBytesMax();
-        if (broker.state().sessions().bytes() < max) return null;
-        return new Reason(
-                ReasonCode.QUOTA_EXCEEDED,
-                "the sessions have reached their limit of " + max + " bytes (akkord.mqtt.sessions-size-max)");
+        return null;
     }
 }

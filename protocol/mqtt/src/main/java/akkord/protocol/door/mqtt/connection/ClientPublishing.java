@@ -38,8 +38,7 @@ final class ClientPublishing implements Publishing {
     public @Nullable Reason refusal(Message message) {
         String topic = broker.state().routes().topicOf(message.topic());
         Reason refusal = access.refusalToPublish(message.topic(), topic);
-        if (refusal == null) refusal = broker.log().refusal(message, topic);
-        return refusal == null && message.retain() ? broker.retained().refusal(message) : refusal;
+        return refusal != null ? refusal : broker.log().refusal(message, topic);
     }
 
     @Override

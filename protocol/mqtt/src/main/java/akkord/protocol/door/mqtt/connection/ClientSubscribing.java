@@ -7,7 +7,7 @@ import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.session.Subscribing;
-import akkord.protocol.door.mqtt.state.RetainedMessage;
+import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.services.fanout.Subscriber;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.queue.Queues;
@@ -49,8 +49,8 @@ final class ClientSubscribing implements Subscribing {
     }
 
     @Override
-    public @Nullable Reason refusalToGrow() {
-        return Admission.refusalIfFull(broker);
+    public @Nullable Reason refusalToGrow(boolean isPersistent, long bytes) {
+        return broker.sessionLimit().refusalToGrow(isPersistent, bytes);
     }
 
     @Override
@@ -152,13 +152,8 @@ final class ClientSubscribing implements Subscribing {
     }
 
     @Override
-    public @Nullable RetainedMessage retained(String topic) {
-        return broker.retained().messages().get(topic);
-    }
-
-    @Override
-    public @Nullable RetainedMessage nextRetained(String filter, String after) {
-        return broker.retained().messages().next(filter, after);
+    public RetainedMessages retained() {
+        return broker.retained().messages();
     }
 
     @Override

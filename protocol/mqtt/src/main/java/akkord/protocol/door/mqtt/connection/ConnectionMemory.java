@@ -15,6 +15,8 @@ final class ConnectionMemory {
 
     private final MemoryBudget budget;
     private @Nullable MemoryAccount account;
+    private @Nullable MemoryAccount largeMessages;
+    private long largeMessageBytes;
     private long countedBytes;
     private boolean isShort;
 
@@ -40,7 +42,21 @@ final class ConnectionMemory {
         return isShort;
     }
 
+    /** A large message keeps the memory in which it was received until it is written, so that further ones wait in their sockets. */
+    void addLargeMessage(long bytes) {
+        if (largeMessages == null) largeMessages = budget.open(Pool.RECEIVING);
+        largeMessages.add(bytes);
+        largeMessageBytes += bytes;
+    }
+
+    void keepLargeMessages(long unwrittenBytes) {
+        if (largeMessages == null || largeMessageBytes <= unwrittenBytes) return;
+        largeMessageBytes = unwrittenBytes;
+        largeMessages.set(unwrittenBytes);
+    }
+
     void close() {
+        if (largeMessages != null) largeMessages.close();
         if (account != null) account.close();
     }
 }

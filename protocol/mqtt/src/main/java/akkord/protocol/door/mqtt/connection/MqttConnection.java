@@ -19,6 +19,7 @@ import akkord.protocol.door.mqtt.session.Identity;
 import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.door.mqtt.session.Session;
 import akkord.protocol.door.mqtt.session.StateLog;
+import akkord.protocol.door.mqtt.state.SessionLimit;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.memory.MemoryAccount;
@@ -65,6 +66,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     private @Nullable ClientAccess access;
     private @Nullable Future<?> timer;
     private long lastHeardMillis;
+    private long reservedWillBytes;
     private int packetsWhileUnwritable;
     private boolean hasConnect;
     private boolean isRefused;
@@ -133,6 +135,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         int bytes = output.send(packet);
         if (packet instanceof ServerPacket.Publish) sent(bytes);
         else if (packet instanceof ServerPacket.ConnAck) {
+            releaseWill();
             lastHeardMillis = SteadyTime.millis();
             scheduleCheck();
         } else if (packet instanceof ServerPacket.ConnRefused refused) {
@@ -178,8 +181,14 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     @Override
     public void release() {
+        releaseWill();
         memory.close();
         broker.release(token, clientId);
+    }
+
+    private void releaseWill() {
+        broker.sessionLimit().release(reservedWillBytes);
+        reservedWillBytes = 0;
     }
 
     private void advance() {
@@ -256,6 +265,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         if (connection.channel().isOpen() && !connection.channel().isWritable()) packetsWhileUnwritable++;
         session.onPacket(packet);
         if (!(packet instanceof ClientPacket.Publish)) return;
+        if (bytes > FIXED_BYTES) memory.addLargeMessage(bytes);
         broker.metrics().received.increment();
         long pauseNanos = access.use(QuotaKind.PRODUCER_BYTE_RATE, bytes);
         isInputThrottled = pauseNanos > 0;
@@ -274,6 +284,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     }
 
     private void countMemory(long undecodedBytes) {
+        if (session != null) memory.keepLargeMessages(session.unwrittenBytes());
         if (session != null && !memory.set(undecodedBytes + session.unwrittenBytes() + session.keptBytes()))
             session.end(new Reason(ReasonCode.SERVER_BUSY, MemoryAccount.EXHAUSTED));
     }
@@ -320,13 +331,15 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
                 connection.address().getHostAddress());
         ClientAccess rights = new ClientAccess(broker, login, clientId);
         ClientPublishing publishing = new ClientPublishing(broker, rights, this);
-        Reason refusal = Admission.refusalOfSession(broker, connect, identity);
+        Reason refusal = Admission.refusalOfSession(broker, identity);
         if (refusal == null && connect.will() != null)
             refusal = publishing.refusal(connect.will().message());
+        if (refusal == null) refusal = broker.sessionLimit().reserve(connect, clientId);
         if (refusal != null) {
             end(refusal);
             return;
         }
+        reservedWillBytes = SessionLimit.largeWillBytes(connect);
         int window = Math.min(
                 broker.settings().session().inFlightMax(), connect.limits().receiveMaximum());
         Session opened = new Session(

@@ -46,6 +46,10 @@ public record Message(
         return new Message(topic, payload, qos, retain, properties, clientId);
     }
 
+    public Message notRetained() {
+        return new Message(topic, payload, qos, false, properties, publisher);
+    }
+
     public Message expiringAt(long millis) {
         return new Message(topic, payload, qos, retain, properties.expiringAt(millis), publisher);
     }

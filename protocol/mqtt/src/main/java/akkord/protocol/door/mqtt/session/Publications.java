@@ -36,6 +36,9 @@ final class Publications {
     private static final class Publication {
         final Message message;
         final int packetId;
+        /** There was no room to retain it. At QoS 0 the subscribers still get it, since the client cannot learn of the refusal. */
+        boolean isNotRetained;
+
         Stage stage = Stage.RESERVING;
         Outcome outcome = Outcome.WRITTEN;
         long slotCheckpoint;
@@ -202,7 +205,11 @@ final class Publications {
         if (publication.message.retain())
             parts.publishing().retain(publication.message, sentAt, outcome -> {
                 if (outcome instanceof Outcome.Written) publication.stage = Stage.READY;
-                else finish(publication, outcome);
+                else if (outcome instanceof Outcome.Refused refused && publication.message.qos() == 0) {
+                    parts.link().log(refused.reason());
+                    publication.isNotRetained = true;
+                    publication.stage = Stage.READY;
+                } else finish(publication, outcome);
                 parts.advance().run();
             });
     }
@@ -213,8 +220,9 @@ final class Publications {
             finish(publication, outcome);
             parts.advance().run();
         };
-        if (publication.slot == null) parts.publishing().append(publication.message, done);
-        else parts.publishing().appendOnce(publication.message, publication.slot, done);
+        Message message = publication.isNotRetained ? publication.message.notRetained() : publication.message;
+        if (publication.slot == null) parts.publishing().append(message, done);
+        else parts.publishing().appendOnce(message, publication.slot, done);
     }
 
     private static void finish(Publication publication, Outcome outcome) {

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** A session's writes of messages. After an {@link Outcome.Unknown}, none of the session's later messages is written. */
 public interface Publishing {
 
-    /** Why the client may not publish the message: rights, size, or the limit of retained messages. */
+    /** Why the client may not publish the message: rights or size. */
     @Nullable
     Reason refusal(Message message);
 
     /**
-     * Stores the message as its topic's retained message, after those of earlier calls.
+     * Stores the message as its topic's retained message, after those of earlier calls. Refuses it if the retained messages are full.
      *
      * @param sentAt the retained end of the message's slot, if it has one
      */

@@ -3,7 +3,7 @@ package akkord.protocol.door.mqtt.session;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.Reason;
-import akkord.protocol.door.mqtt.state.RetainedMessage;
+import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.services.fanout.core.Match;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +20,9 @@ public interface Subscribing {
     @Nullable
     Reason refusal(String filter);
 
-    /** Why no session may get a further subscription now. */
+    /** Why the session may not get a further subscription now. @param bytes of its subscriptions */
     @Nullable
-    Reason refusalToGrow();
+    Reason refusalToGrow(boolean isPersistent, long bytes);
 
     /** @param storedIn the topic of the message's record; null for the topic to which it would be routed */
     boolean mayReceive(Message message, @Nullable String storedIn);
@@ -59,12 +59,8 @@ public interface Subscribing {
     /** Reads a message again. Gives null if its record was deleted or the client may no longer receive it. */
     void read(TopicIdPartition partition, long offset, Consumer<@Nullable Message> done);
 
-    @Nullable
-    RetainedMessage retained(String topic);
-
-    /** The next retained message that matches, in a fixed order of topics. @param after empty for the first */
-    @Nullable
-    RetainedMessage nextRetained(String filter, String after);
+    /** This node's copy. */
+    RetainedMessages retained();
 
     void close();
 }

@@ -19,7 +19,6 @@ import akkord.protocol.grpc.v1.MqttStoredSubscription;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.fanout.core.SharedRecord;
 import akkord.protocol.services.fanout.core.SmallMaps;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,12 +35,21 @@ final class Subscriptions {
     /** An estimate of the objects of one level of a filter. */
     private static final int LEVEL_BYTES = 100;
 
+    /** After so many messages and searched topics the session lets the other connections of its thread run. */
+    private static final int STEPS_PER_TURN = 1000;
+
+    /** So many filters with a {@code +} share one {@link RetainedSearch}. */
+    private static final int SHARED_SEARCH_MIN = 8;
+
     private final SessionParts parts;
     private final Subscribing source;
     private Map<String, Subscription> byFilter = Map.of();
 
-    /** The filters whose retained messages are due, in the order of subscribing. */
-    private @Nullable ArrayDeque<String> retainedDue;
+    /** The subscriptions whose retained messages are due and that no search has yet, in the order of subscribing. */
+    private Map<String, Subscription> retainedDue = Map.of();
+
+    private @Nullable RetainedSearch search;
+    private int steps;
 
     /** Messages of QoS 0 below these offsets were published while the client was offline, and are left out. */
     private Map<TopicIdPartition, Long> offlineUntil = Map.of();
@@ -135,6 +143,8 @@ final class Subscriptions {
             byFilter = SmallMaps.without(byFilter, filter);
             codes.add(removed == null ? ReasonCode.NO_SUBSCRIPTION_EXISTED : ReasonCode.SUCCESS);
             if (removed == null) continue;
+            removed.retainedAfter = null;
+            retainedDue = SmallMaps.without(retainedDue, filter);
             bytes -= weight(filter);
             source.remove(filter);
         }
@@ -144,29 +154,54 @@ final class Subscriptions {
     /** Null if there is no message now. */
     @Nullable
     WithMessage next() {
-        if (retainedSyncs > 0) return null;
+        if (retainedSyncs > 0 || steps >= STEPS_PER_TURN) return null;
         WithMessage next = nextRetained();
-        if (next != null) return next;
+        if (next != null || hasRetainedDue()) return next;
         isSharedTurn = !isSharedTurn;
         next = isSharedTurn ? nextShared() : nextLogged();
         if (next != null) return next;
         return isSharedTurn ? nextLogged() : nextShared();
     }
 
+    /** Counts a step of work. False if the turn is over; the session then continues after the thread's other tasks. */
+    private boolean takeStep() {
+        if (steps >= STEPS_PER_TURN) return false;
+        if (++steps < STEPS_PER_TURN) return true;
+        parts.link().after(0, () -> {
+            steps = 0;
+            parts.advance().run();
+        });
+        return false;
+    }
+
+    private boolean hasRetainedDue() {
+        return search != null || !retainedDue.isEmpty();
+    }
+
+    private RetainedSearch nextSearch() {
+        Subscription first = retainedDue.values().iterator().next();
+        List<Subscription> all = List.of(first);
+        if (first.filter.contains("+")) {
+            List<Subscription> wide = retainedDue.values().stream()
+                    .filter(each -> each.filter.contains("+"))
+                    .toList();
+            if (wide.size() >= SHARED_SEARCH_MIN) all = wide;
+        }
+        for (Subscription each : all) retainedDue = SmallMaps.without(retainedDue, each.filter);
+        return new RetainedSearch(source.retained(), all);
+    }
+
     private @Nullable WithMessage nextRetained() {
-        while (retainedDue != null) {
-            Subscription subscription = byFilter.get(retainedDue.element());
-            String after = subscription == null ? null : subscription.retainedAfter;
-            RetainedMessage next = after == null ? null : source.nextRetained(retainedDue.element(), after);
-            if (subscription != null)
-                subscription.retainedAfter =
-                        next == null ? null : next.message().topic();
-            if (subscription == null || next == null) {
-                retainedDue.remove();
-                if (retainedDue.isEmpty()) retainedDue = null;
+        while (hasRetainedDue() && takeStep()) {
+            if (search == null) search = nextSearch();
+            RetainedSearch.Found found = search.step();
+            if (search.isDone()) {
+                search = null;
                 if (parts.outbox().isPersistent()) parts.outbox().checkpointSoon();
-                continue;
             }
+            if (found == null) continue;
+            Subscription subscription = found.subscription();
+            RetainedMessage next = found.retained();
             Message message = next.message();
             Delivery.Retained retained = new Delivery.Retained(message.topic(), subscription.retainedEnd);
             if (retained.comesFromLog(next, subscription.qos) || (subscription.noLocal && isOwn(message))) continue;
@@ -178,7 +213,9 @@ final class Subscriptions {
     }
 
     private @Nullable WithMessage nextLogged() {
-        for (Match match = source.poll(); match != null; match = source.poll()) {
+        while (takeStep()) {
+            Match match = source.poll();
+            if (match == null) break;
             SharedRecord record = match.record();
             Message message = record.decoded(Message.class, Subscriptions::message);
             Delivery delivery = delivery(match, message);
@@ -235,7 +272,9 @@ final class Subscriptions {
                     ReasonCode.QUOTA_EXCEEDED,
                     "the session has too many or too long topic filters (akkord.mqtt.subscriptions-max, subscriptions-size-max)");
         Reason refusal = source.refusal(filter);
-        return refusal != null || byFilter.containsKey(filter) ? refusal : source.refusalToGrow();
+        return refusal != null || byFilter.containsKey(filter)
+                ? refusal
+                : source.refusalToGrow(parts.outbox().isPersistent(), bytes);
     }
 
     /** A subscription that replaces one of the same filter keeps its start, so that no message is lost (3.8.4). */
@@ -266,21 +305,18 @@ final class Subscriptions {
         Subscription replaced = byFilter.get(subscription.filter);
         byFilter = SmallMaps.with(byFilter, subscription.filter, subscription);
         if (replaced == null) bytes += weight(subscription.filter);
-        if (subscription.retainedAfter == null || (replaced != null && replaced.retainedAfter != null)) return;
-        if (retainedDue == null) retainedDue = new ArrayDeque<>(1);
-        // Entries of removed subscriptions stay until their turn, which never comes if the client does not read.
-        if (retainedDue.size() > 2 * byFilter.size())
-            retainedDue.removeIf(filter -> !byFilter.containsKey(filter) || filter.equals(subscription.filter));
-        retainedDue.add(subscription.filter);
+        else replaced.retainedAfter = null;
+        if (subscription.retainedAfter != null)
+            retainedDue = SmallMaps.with(retainedDue, subscription.filter, subscription);
     }
 
     /** Runs {@code done} at once if no retained messages are due. */
     private void syncRetained(Runnable done) {
-        if (retainedDue == null) {
+        if (retainedDue.isEmpty()) {
             done.run();
             return;
         }
-        List<Subscription> added = byFilter.values().stream()
+        List<Subscription> added = retainedDue.values().stream()
                 .filter(each -> each.retainedAfter != null && each.retainedEnd == Subscription.UNKNOWN_END)
                 .toList();
         retainedSyncs++;

@@ -38,6 +38,11 @@ public record Owner(
         return presence.getPhase() == Phase.PHASE_ONLINE;
     }
 
+    /** Whether the session outlives its connection. */
+    public boolean isPersistent() {
+        return presence.getSessionExpirySeconds() != 0;
+    }
+
     public boolean hasExpired(long nowMillis) {
         long seconds = Integer.toUnsignedLong(presence.getSessionExpirySeconds());
         return seconds != ClientPacket.FOREVER_SECONDS && isOfflineFor(seconds, nowMillis);

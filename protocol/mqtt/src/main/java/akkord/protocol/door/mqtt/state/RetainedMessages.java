@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +30,16 @@ public final class RetainedMessages {
     private final NavigableMap<String, RetainedMessage> byKey = new ConcurrentSkipListMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger count = new AtomicInteger();
+    private final Map<String, Long> bytesByPublisher = new ConcurrentHashMap<>();
+
+    /** An estimate of the heap that a retained message takes. */
+    public static long weight(Message message) {
+        return message.payload().isEmpty()
+                ? 0
+                : message.weight()
+                        + message.topic().length()
+                        + message.publisher().length();
+    }
 
     /** A message with an empty payload removes the topic's retained message. */
     public void set(Message message, long sentAt) {
@@ -43,16 +54,26 @@ public final class RetainedMessages {
         return byKey.get(key(topic));
     }
 
-    /** The first message that matches the filter, after the topic {@code after}; from the beginning if that is empty. */
-    public @Nullable RetainedMessage next(String filter, String after) {
-        List<String> levels = TopicFilters.levels(filter);
+    /** The message of the topic that follows {@code after}; of the first topic if that is empty. */
+    public @Nullable RetainedMessage after(String after) {
         Map.Entry<String, RetainedMessage> entry = byKey.higherEntry(key(after));
-        while (entry != null) {
-            String seek = skip(levels, entry.getKey());
-            if (seek == null) return entry.getValue();
-            entry = seek.isEmpty() ? null : byKey.ceilingEntry(seek);
-        }
-        return null;
+        return entry == null ? null : entry.getValue();
+    }
+
+    /**
+     * One step of a search: the next message after the topic {@code after} that may match the filter. It skips topics that cannot match,
+     * and the caller checks the result. Null if no later topic matches.
+     */
+    public @Nullable RetainedMessage nextCandidate(String filter, String after) {
+        Map.Entry<String, RetainedMessage> entry = byKey.higherEntry(key(after));
+        String seek = entry == null ? null : skip(TopicFilters.levels(filter), entry.getKey());
+        if (seek != null) entry = seek.isEmpty() ? null : byKey.ceilingEntry(seek);
+        return entry == null ? null : entry.getValue();
+    }
+
+    /** Compares topics in the order of a search. */
+    public static int compare(String topic, String other) {
+        return key(topic).compareTo(key(other));
     }
 
     /** @param prefix empty, or a topic followed by '/' */
@@ -86,6 +107,11 @@ public final class RetainedMessages {
     /** An estimate of the heap. */
     public long bytes() {
         return bytes.get();
+    }
+
+    /** The part of {@link #bytes} that one client id has published. */
+    public long bytesOf(String publisher) {
+        return bytesByPublisher.getOrDefault(publisher, 0L);
     }
 
     public int count() {
@@ -122,7 +148,9 @@ public final class RetainedMessages {
     private void account(@Nullable RetainedMessage retained, int sign) {
         if (retained == null) return;
         Message message = retained.message();
-        bytes.addAndGet(sign * (message.weight() + message.topic().length()));
+        long change = sign * weight(message);
+        bytes.addAndGet(change);
+        bytesByPublisher.merge(message.publisher(), change, (held, more) -> held + more == 0 ? null : held + more);
         count.addAndGet(sign);
     }
 }

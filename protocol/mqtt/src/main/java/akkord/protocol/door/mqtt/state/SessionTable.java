@@ -33,6 +33,7 @@ public final class SessionTable {
     private final Map<Object, Object> common = new LinkedHashMap<>(16, 0.75f, true);
 
     private volatile long bytes;
+    private volatile long persistentBytes;
     private long nextOffset;
 
     /** Compaction has hidden no claim from this offset on whose connection may still write. */
@@ -83,6 +84,11 @@ public final class SessionTable {
         return bytes;
     }
 
+    /** The part of {@link #bytes} that belongs to sessions that outlive their connections. */
+    public long persistentBytes() {
+        return persistentBytes;
+    }
+
     private MqttPresence parse(ByteString value) throws InvalidProtocolBufferException {
         MqttPresence parsed = MqttPresence.parseFrom(value);
         MqttPresence.Builder shared = parsed.toBuilder()
@@ -120,7 +126,13 @@ public final class SessionTable {
         else byClientId.put(after.clientId(), after);
         long total = bytes + weight(before, next) - weight(before, old);
         bytes = total;
+        long persistent = persistentBytes + persistentWeight(before, next) - persistentWeight(before, old);
+        persistentBytes = persistent;
         return after;
+    }
+
+    private static long persistentWeight(Owners owners, @Nullable Owner owner) {
+        return owner != null && owner.isPersistent() ? weight(owners, owner) : 0;
     }
 
     private static long weight(Owners owners, @Nullable Owner owner) {

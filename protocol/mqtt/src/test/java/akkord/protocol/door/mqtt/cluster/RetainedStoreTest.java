@@ -19,7 +19,7 @@ class RetainedStoreTest {
 
     @Test
     void anExpiredMessageIsNotLoadedAndStillReplacesTheOlderOne() {
-        RetainedStore store = new RetainedStore(1 << 20);
+        RetainedStore store = new RetainedStore(1 << 20, () -> 1);
 
         store.read(
                 new TopicIdPartition(TopicId.ZERO, 0),
@@ -32,7 +32,7 @@ class RetainedStoreTest {
 
     @Test
     void aResentMessageKeepsTheOffsetOfItsFirstAttemptAndShowsNoHeaderForIt() {
-        RetainedStore store = new RetainedStore(1 << 20);
+        RetainedStore store = new RetainedStore(1 << 20, () -> 1);
         Message message = new Message("a", copyFromUtf8("payload"), 2, true, Message.Properties.NONE, "lamp");
         NewRecord resent = MessageRecords.retainedRecord(message, OptionalLong.of(3));
 

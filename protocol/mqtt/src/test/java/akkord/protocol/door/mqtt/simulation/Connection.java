@@ -18,7 +18,7 @@ import akkord.protocol.door.mqtt.session.Subscribing;
 import akkord.protocol.door.mqtt.state.Checkpoint;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
-import akkord.protocol.door.mqtt.state.RetainedMessage;
+import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -133,7 +133,8 @@ final class Connection implements ClientLink, StateLog, Publishing {
 
     @Override
     public void after(long delayMillis, Runnable task) {
-        world.after(delayMillis, () -> run(task));
+        if (delayMillis == 0) run(task);
+        else world.after(delayMillis, () -> run(task));
     }
 
     @Override
@@ -293,7 +294,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
         }
 
         @Override
-        public @Nullable Reason refusalToGrow() {
+        public @Nullable Reason refusalToGrow(boolean isPersistent, long bytes) {
             return null;
         }
 
@@ -367,13 +368,8 @@ final class Connection implements ClientLink, StateLog, Publishing {
         }
 
         @Override
-        public @Nullable RetainedMessage retained(String topic) {
-            return node.retained.get(topic);
-        }
-
-        @Override
-        public @Nullable RetainedMessage nextRetained(String filter, String after) {
-            return node.retained.next(filter, after);
+        public RetainedMessages retained() {
+            return node.retained;
         }
 
         @Override

@@ -32,10 +32,11 @@ class FiltersTest {
 
         for (String filter : FILTERS) {
             List<String> found = new ArrayList<>();
-            for (RetainedMessage next = retained.next(filter, "");
+            for (RetainedMessage next = retained.nextCandidate(filter, "");
                     next != null;
-                    next = retained.next(filter, next.message().topic()))
-                found.add(next.message().topic());
+                    next = retained.nextCandidate(filter, next.message().topic()))
+                if (TopicFilters.covers(filter, next.message().topic()))
+                    found.add(next.message().topic());
             Set<String> expected = matching(filter);
             assertThat(found).as(filter).containsExactlyInAnyOrderElementsOf(expected);
             for (String name : NAMES)

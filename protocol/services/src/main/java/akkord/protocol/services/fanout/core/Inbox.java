@@ -58,7 +58,8 @@ public final class Inbox {
 
     void addToLastMatch(String filter) {
         Match last = Objects.requireNonNull(matches).removeLast();
-        List<String> all = new ArrayList<>(last.filters());
+        // A single filter's list is shared; a longer one belongs to this match.
+        List<String> all = last.filters().size() == 1 ? new ArrayList<>(last.filters()) : last.filters();
         all.add(filter);
         matches.add(new Match(last.record(), all));
     }

@@ -1,0 +1,42 @@
+package akkord.protocol.door.mqtt.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.grpc.v1.MqttStoredSubscription;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RetainedSearchTest {
+    private static final int DEVICES = 50_000;
+
+    @Test
+    void aThousandFiltersShareOnePassThatAnotherSearchContinues() {
+        RetainedMessages messages = new RetainedMessages();
+        for (int number = 0; number < DEVICES; number++) {
+            String topic = "fleet/" + number + "/alarm" + number % 2000;
+            messages.set(new Message(topic, ByteString.copyFromUtf8("1"), 0, true, Message.Properties.NONE, ""), 0);
+        }
+        List<Subscription> subscriptions = IntStream.range(0, 1000)
+                .mapToObj(number -> new Subscription(MqttStoredSubscription.newBuilder()
+                        .setFilter("fleet/+/alarm" + number)
+                        .setRetainedAfter("")
+                        .build()))
+                .toList();
+
+        List<String> topics = new ArrayList<>();
+        RetainedSearch search = new RetainedSearch(messages, subscriptions);
+        for (int step = 0; step < 2 * DEVICES && !search.isDone(); step++) {
+            if (step == DEVICES / 2) search = new RetainedSearch(messages, subscriptions);
+            RetainedSearch.Found found = search.step();
+            if (found != null) topics.add(found.retained().message().topic());
+        }
+
+        assertThat(search.isDone()).isTrue();
+        assertThat(topics).hasSize(DEVICES / 2).doesNotHaveDuplicates();
+    }
+}
