@@ -145,11 +145,14 @@ final class ClusterContents implements AutoCloseable {
         return set;
     }
 
-    /** Everything, a line for each thing. */
+    /** Everything, a line for each thing. It leaves out internal topics and the records of queues, which change by themselves. */
     List<String> all() throws Exception {
         List<String> lines = new ArrayList<>(List.of("nodes " + config(ConfigResource.Type.BROKER, "")));
         for (String topic : new TreeSet<>(admin.listTopics().names().get())) {
-            lines.add("topic " + topic + " " + config(ConfigResource.Type.TOPIC, topic));
+            if (topic.startsWith("__")) continue;
+            Map<String, String> config = config(ConfigResource.Type.TOPIC, topic);
+            lines.add("topic " + topic + " " + config);
+            if (config.containsKey("akkord.queue")) continue;
             records(topic).forEach(record -> lines.add("  @" + record.offset() + " " + line(record)));
         }
         Set<String> groups = new TreeSet<>();

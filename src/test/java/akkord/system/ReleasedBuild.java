@@ -14,7 +14,8 @@ import java.nio.file.StandardOpenOption;
 /** The releases that this build must serve beside, and whose data it must open. */
 enum ReleasedBuild {
     FIRST("0.1.0", "42dde58df55f3710a178606c8b7d07fc51b133b1", 1),
-    SECOND("0.2.0", "55d5d40ddd603620fc8b4c02ebcf8df9cfcc0f61", 3);
+    SECOND("0.2.0", "55d5d40ddd603620fc8b4c02ebcf8df9cfcc0f61", 3),
+    THIRD("0.3.0", "c13962c25cc112542bb2ad2df193fc79f49b8628", 4);
 
     private static final int BUILD_MINUTES_MAX = 15;
 

@@ -32,6 +32,8 @@ class ReleasedDataMaker {
         "-Dbroker.group.initial.rebalance.delay.ms=0"
     };
 
+    private final LevelFourData.Doors doors = LevelFourData.Doors.free();
+
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
     void writeWithTheFirstRelease(String ending, @TempDir Path folder) throws Exception {
@@ -44,7 +46,13 @@ class ReleasedDataMaker {
         write(ReleasedBuild.SECOND, ending, folder, LevelThreeData.withOptions(OPTIONS));
     }
 
-    private static void write(ReleasedBuild release, String ending, Path folder, String... options) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"stopped", "killed"})
+    void writeWithTheThirdRelease(String ending, @TempDir Path folder) throws Exception {
+        write(ReleasedBuild.THIRD, ending, folder, doors.withOptions(OPTIONS));
+    }
+
+    private void write(ReleasedBuild release, String ending, Path folder, String... options) throws Exception {
         Path resources = Files.createDirectories(ReleasedDataTest.resources(release));
         try (RunningNode node = RunningNode.of(1, folder.resolve("data"), options)
                         .builtIn(release.home())
@@ -53,10 +61,11 @@ class ReleasedDataMaker {
             SampleData sample = new SampleData(cluster, "");
             sample.write();
             for (String protocol : List.of("classic", "consumer")) leaveAMember(cluster, protocol);
-            if (release == ReleasedBuild.SECOND) {
+            if (release.featureLevel >= 3) {
                 sample.awaitCompaction();
                 new LevelThreeData(cluster).write();
             }
+            if (release.featureLevel >= 4) new LevelFourData(node, doors, cluster, "").write();
             if (ending.equals("killed")) node.kill9();
             else node.stop();
             forgetTheMachine(node.data());

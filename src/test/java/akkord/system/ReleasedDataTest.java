@@ -3,6 +3,7 @@ package akkord.system;
 import static akkord.system.ClusterContents.PATIENCE;
 import static akkord.system.ReleasedBuild.FIRST;
 import static akkord.system.ReleasedBuild.SECOND;
+import static akkord.system.ReleasedBuild.THIRD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,6 +39,8 @@ class ReleasedDataTest {
 
     @TempDir
     Path folder;
+
+    private final LevelFourData.Doors doors = LevelFourData.Doors.free();
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
@@ -81,6 +84,22 @@ class ReleasedDataTest {
         }
     }
 
+    /** The stopped node's data is used at its own level, the killed node's after the upgrade. */
+    @ParameterizedTest
+    @ValueSource(strings = {"stopped", "killed"})
+    void queuesExchangesMqttSchemasAndLiveQueriesOfTheThirdReleaseAreThere(String ending) throws Exception {
+        try (RunningNode node = RunningNode.start(unpacked(THIRD, ending), options(THIRD));
+                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            assertThat(cluster.all()).containsExactlyElementsOf(contents(THIRD, ending));
+            assertThat(node.data().resolve("node.properties")).content().contains("format=4");
+            if (ending.equals("killed"))
+                assertThat(node.run("cluster", "upgrade").succeeded().out()).contains("went from feature level 4");
+
+            new LevelThreeData(cluster).checkAndContinue();
+            new LevelFourData(node, doors, cluster, "").checkAndContinue();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     @Tag("faults")
@@ -92,13 +111,16 @@ class ReleasedDataTest {
             node.awaitReady();
             SampleData added = new SampleData(cluster, "-added");
             added.write();
-            if (release == SECOND) added.awaitCompaction();
+            if (release.featureLevel >= 3) added.awaitCompaction();
+            LevelFourData addedAtLevelFour = new LevelFourData(node, doors, cluster, "_added");
+            if (release.featureLevel >= 4) addedAtLevelFour.write();
             List<String> before = cluster.all();
 
             node.stop().builtIn(released).restart();
 
             assertThat(cluster.all()).containsExactlyElementsOf(before);
             assertThat(added.work(job -> AcknowledgeType.ACCEPT)).isEqualTo(SampleData.JOBS_LEFT);
+            if (release.featureLevel >= 4) addedAtLevelFour.checkAndContinue();
         }
     }
 
@@ -106,8 +128,12 @@ class ReleasedDataTest {
         return Akkord.home().resolve("src/test/resources/released").resolve(release.version);
     }
 
-    private static String[] options(ReleasedBuild release) {
-        return release == FIRST ? OPTIONS : LevelThreeData.withOptions(OPTIONS);
+    private String[] options(ReleasedBuild release) {
+        return switch (release) {
+            case FIRST -> OPTIONS;
+            case SECOND -> LevelThreeData.withOptions(OPTIONS);
+            case THIRD -> doors.withOptions(OPTIONS);
+        };
     }
 
     private static List<String> contents(ReleasedBuild release, String ending) throws IOException {

@@ -35,7 +35,7 @@ class RollingUpgradeTest {
     @EnumSource
     void nothingIsLostWhileNodesGoForwardAndOneGoesBack(ReleasedBuild release) throws Exception {
         Path released = release.home();
-        boolean atLevelThree = release == ReleasedBuild.SECOND;
+        boolean atLevelThree = release.featureLevel >= 3;
         String[] options = atLevelThree ? LevelThreeData.withOptions(NO_DELAY) : new String[] {NO_DELAY};
         try (RunningCluster cluster = RunningCluster.builtIn(released, folder, 3, options);
                 PromisedLoad load = new PromisedLoad(new ReplicatedTopic(cluster, 3, 3, 2), PAUSE_NANOS);
