@@ -24,6 +24,7 @@ import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.Outcome;
@@ -36,6 +37,7 @@ import akkord.protocol.services.client.PostedRecord;
 import akkord.protocol.services.client.Publisher;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.Transaction;
+import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import akkord.system.Eventually;
@@ -46,6 +48,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -387,19 +390,111 @@ class ExchangesTest {
     }
 
     @Test
-    void aRestartKeepsTheBindingsOfDurableQueuesAndDropsThoseOfTemporaryOnes() {
+    void aRestartKeepsTheBindingsOfDurableQueuesAndDropsThoseOfTemporaryOnes() throws Exception {
         client.exchange("lasting", FANOUT);
         await(client.exchanges.declare(new Exchange("passing", FANOUT, true, true, false, FieldTable.EMPTY)));
         client.bind("lasting", client.queue("lasting", true, PLAIN), "");
         client.bind("passing", client.queue("passing", false, PLAIN), "");
 
+        client.bind("amq.fanout", client.queue("forwarded-after-restart", true, PLAIN), "");
+        client.bind(createTopic("lasting-log"), Endpoint.exchange("amq.fanout"), "");
+
         node.close();
         node.start();
+
+        produce("lasting-log", "while nobody uses exchanges", Map.of());
+        try (Queues plain = node.logIn("admin").queues()) {
+            assertThat(new Inbox(plain, "forwarded-after-restart", 1).accept(1))
+                    .containsExactly("while nobody uses exchanges");
+        }
         client = connect("/");
 
         assertThat(client.publish("lasting", "", "after")).isEqualTo(Routed.STORED);
         assertThat(client.ready("lasting")).containsExactly("after");
         awaitDeletionOf("passing");
+    }
+
+    @Test
+    void anUnusedDelayQueueStaysUntilItsDeadLettersAreCopied() throws Exception {
+        Map<String, Object> delay = Map.of(
+                "x-message-ttl",
+                100,
+                "x-expires",
+                200,
+                "x-dead-letter-exchange",
+                "",
+                "x-dead-letter-routing-key",
+                "narrow-jobs");
+        client.queue("narrow-jobs", true, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+        client.queue("delay", true, delay);
+        for (String job : List.of("1", "2", "3")) client.publish("", "delay", job);
+        client.queue("witness", true, Map.of("x-expires", 1_000));
+        Eventually.holds("a younger queue has expired", WITHIN, () -> await(client.queues.find("witness"))
+                .isEmpty());
+
+        Inbox inbox = new Inbox(client.queues, "narrow-jobs", 10);
+
+        assertThat(inbox.accept(3)).containsExactly("1", "2", "3");
+        Eventually.holds("the delay queue is deleted", WITHIN, () -> await(client.queues.find("delay"))
+                .isEmpty());
+    }
+
+    @Test
+    void aFullQueueHoldsUpNoOtherDestinationAndGetsItsLettersLater() throws Exception {
+        client.exchange("retries", DIRECT);
+        client.queue("retry-shared", true, Map.of("x-message-ttl", 0, "x-dead-letter-exchange", "retries"));
+        client.bind("amq.topic", "retry-shared", "for.*");
+        client.bind(
+                "retries",
+                client.queue("retry-full", true, Map.of("x-max-length", 400, "x-overflow", "reject-publish")),
+                "for.both");
+        for (String key : List.of("for.both", "for.free"))
+            client.bind("retries", client.queue("retry-free", false, PLAIN), key);
+        List<String> bodies =
+                IntStream.range(0, 1_000).mapToObj(Integer::toString).toList();
+        bodies.stream()
+                .map(body -> client.host.publish("amq.topic", message("for.both", body, PLAIN)))
+                .toList()
+                .forEach(Inbox::await);
+        client.publish("amq.topic", "for.free", "last");
+
+        assertThat(new Inbox(client.queues, "retry-free", 100).accept(1_001))
+                .containsAll(bodies)
+                .contains("last");
+
+        assertThat(new Inbox(client.queues, "retry-full", 1_000).accept(1_000)).containsAll(bodies);
+        assertThat(await(client.queues.describe("retry-free")).counts().publishedTotal())
+                .isEqualTo(1_001);
+    }
+
+    @Test
+    void aForwardedRecordWaitsForAFullQueueAndReachesTheOthersOnce() throws Exception {
+        client.exchange("feed", FANOUT);
+        client.bind(
+                "feed",
+                client.queue("feed-full", false, Map.of("x-max-length", 1, "x-overflow", "reject-publish")),
+                "");
+        client.bind("feed", client.queue("feed-free", false, PLAIN), "");
+        client.bind(createTopic("feed-log"), Endpoint.exchange("feed"), "");
+        for (String value : List.of("first", "second", "last")) produce("feed-log", value, Map.of());
+        forwardedUntilLast("feed-free");
+
+        assertThat(new Inbox(client.queues, "feed-full", 10).accept(3))
+                .containsExactlyInAnyOrder("first", "second", "last");
+
+        assertThat(client.ready("feed-free")).containsExactly("first", "second", "last");
+    }
+
+    @Test
+    void aQueueStoresARepeatedCopyOnceAndDeliversItWithoutItsId() throws Exception {
+        client.queue("repeated", true, PLAIN);
+        QueueMessage letter = message("", "letter", PLAIN);
+        for (long number : List.of(5L, 5L, 6L))
+            await(client.queues.publish("repeated", List.of(letter.asCopy(new CopyId("source", number, 5)))));
+
+        assertThat(await(client.queues.browse("repeated", 0, 9)))
+                .extracting(QueueDelivery::message)
+                .containsExactly(letter, letter);
     }
 
     private List<String> forwardedUntilLast(String queue) {

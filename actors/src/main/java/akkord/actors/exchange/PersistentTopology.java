@@ -29,7 +29,9 @@ import java.util.function.Supplier;
  */
 public final class PersistentTopology implements Decider<TopologyEvent, TopologyCore> {
 
-    private static final PersistenceId ID = PersistenceId.ofUniqueId("exchanges");
+    public static final String PERSISTENCE_ID = "exchanges";
+
+    private static final PersistenceId ID = PersistenceId.ofUniqueId(PERSISTENCE_ID);
 
     /** A change has up to 16 KiB, and one write must stay below 4 MiB. */
     private static final int COMMANDS_PER_WRITE_MAX = 200;

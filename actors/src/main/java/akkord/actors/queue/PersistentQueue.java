@@ -14,6 +14,7 @@ import akkord.actors.queue.core.QueueSnapshot;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.Incarnation;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.keeper.KeeperChores.Copy;
@@ -35,6 +36,9 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
     private static final long WAKE_MILLIS_MIN = 10;
 
     private static final long WARN_INTERVAL_MILLIS = 60_000;
+
+    /** The result of {@link QueueEffect.CatchUp}. */
+    record CaughtUp() {}
 
     private final Self self;
     private final QueueContext context;
@@ -119,15 +123,26 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         for (Object message : messages) {
             if (message instanceof KeeperCommand.Ask ask) {
                 onAsk(ask);
-                confirms |= ask.request() instanceof KeeperRequest.Count;
+                confirms |=
+                        ask.request() instanceof KeeperRequest.Count || ask.request() instanceof KeeperRequest.Touch;
             } else if (message instanceof Copy ended) onCopyEnded(ended);
+            else if (message instanceof CaughtUp) core.caughtUp(now());
             else if (message == Reminder.DEADLINE) self.awake();
             else if (message == Reminder.IDLE_CHECK) onTick();
             else if (message == KeeperCommand.Stop.STOP) isStopping = true;
         }
         if (config == null && !core.isForgotten()) return new DecidedWrite<>(List.of(), () -> {}, isStopping);
         QueueDecision decision = core.decide(now());
-        return new DecidedWrite<>(List.of(decision.events()), () -> run(decision.effects()), isStopping, confirms);
+        return new DecidedWrite<>(
+                List.of(readableByAll(decision.events())), () -> run(decision.effects()), isStopping, confirms);
+    }
+
+    /** In a cluster that may have nodes of 0.3.0, only this keeper knows that it has closed the queue. */
+    private List<QueueEvent> readableByAll(List<QueueEvent> events) {
+        if (context.metadata().get().allows(Feature.QUEUE_CLOSING)) return events;
+        return events.stream()
+                .filter(event -> !(event instanceof QueueEvent.Closed))
+                .toList();
     }
 
     private void configure() {
@@ -172,6 +187,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
             if (effect instanceof QueueEffect.Answer answer) answer.to().accept(answer.reply());
             else if (isStopping) continue;
             else if (effect instanceof QueueEffect.CopyLetters letters) copy(letters);
+            else if (effect instanceof QueueEffect.CatchUp) catchUp();
             else if (effect instanceof QueueEffect.DeleteQueue)
                 context.chores().get().thenCompose(chores -> chores.delete(queue));
         }
@@ -179,11 +195,16 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         self.wakeBy(Math.max(core.nextDeadlineMillis(), now + WAKE_MILLIS_MIN), now);
     }
 
+    private void catchUp() {
+        ActorRef<Object> ref = self.ref();
+        context.chores().get().thenCompose(chores -> chores.catchUp(queue)).thenRun(() -> ref.tell(new CaughtUp()));
+    }
+
     private void copy(QueueEffect.CopyLetters letters) {
         ActorRef<Object> ref = self.ref();
         context.chores()
                 .get()
-                .thenCompose(chores -> chores.copyDeadLetters(queue, letters.reason(), letters.offsets()))
+                .thenCompose(chores -> chores.copyDeadLetters(queue, letters.letters()))
                 .whenComplete((copied, failure) ->
                         ref.tell(failure == null ? copied : new Copy(List.of(), List.of(), failure)));
     }

@@ -20,8 +20,10 @@ public final class QueueKeeper {
 
     private static final String PREFIX = TYPE + "|";
 
-    private static final Gatherer.Kinds<KeeperCommand> KINDS =
-            new Gatherer.Kinds<>(KeeperCommand.class, Set.of(KeeperChores.Copy.class), KeeperCommand.Stop.STOP);
+    private static final Gatherer.Kinds<KeeperCommand> KINDS = new Gatherer.Kinds<>(
+            KeeperCommand.class,
+            Set.of(KeeperChores.Copy.class, PersistentQueue.CaughtUp.class),
+            KeeperCommand.Stop.STOP);
 
     private QueueKeeper() {}
 

@@ -1,6 +1,6 @@
 /**
  * Work queues: their names, options and headers. May use {@code domain}, {@code codec},
- * {@code config} and {@code metadata}.
+ * {@code config}, {@code offsets} and {@code metadata}.
  */
 @NullMarked
 package akkord.protocol.queue;

@@ -1,6 +1,7 @@
 package akkord.protocol.share;
 
 import akkord.protocol.config.GroupConfig;
+import java.util.regex.Pattern;
 
 /**
  * The share groups that store durable subscriptions of messaging protocols. Their clients take many messages ahead and may hold one
@@ -10,6 +11,16 @@ import akkord.protocol.config.GroupConfig;
 public final class SubscriptionGroups {
 
     public static final String PREFIX = "subscription:";
+
+    /** Begins the names of the groups that forward a topic to an exchange. */
+    public static final String FORWARDER_PREFIX = PREFIX + "exchange:";
+
+    private static final Pattern FORWARDER = Pattern.compile(FORWARDER_PREFIX + "[0-9a-f]{1,16}");
+
+    /** A forwarder's pause after a record's first failure, and its longest pause. */
+    private static final long RETRY_MILLIS = 1_000;
+
+    private static final long RETRY_MILLIS_MAX = 8_000;
 
     /** The greatest delivery count that Kafka's protocol can carry. */
     public static final int DELIVERIES_MAX = Short.MAX_VALUE;
@@ -26,5 +37,13 @@ public final class SubscriptionGroups {
 
     public static boolean includes(String group) {
         return group.startsWith(PREFIX);
+    }
+
+    public static long retryMillis(String group, GroupConfig config) {
+        return FORWARDER.matcher(group).matches() ? RETRY_MILLIS : config.number("akkord.share.retry.ms");
+    }
+
+    public static long retryMillisMax(String group, GroupConfig config) {
+        return FORWARDER.matcher(group).matches() ? RETRY_MILLIS_MAX : config.number("akkord.share.retry.max.ms");
     }
 }

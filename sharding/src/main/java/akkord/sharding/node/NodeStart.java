@@ -280,7 +280,7 @@ final class NodeStart {
                 self(checked.addresses(), checked.listeners(), checked.notes().incarnation());
         FeaturePlane features = new FeaturePlane(actors, cache);
         CatchUp catchUp = new CatchUp(settings.nodeId());
-        QueuePlane queues = new QueuePlane(actors, effective, cache);
+        QueuePlane queues = new QueuePlane(actors, effective, cache, settings.nodeId());
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
             features.imageChanged(image);
             // An image that does not list this process yet holds decisions about the node's previous process.

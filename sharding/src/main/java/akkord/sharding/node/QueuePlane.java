@@ -3,12 +3,15 @@ package akkord.sharding.node;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
+import akkord.actors.exchange.PersistentTopology;
 import akkord.actors.queue.QueueContext;
 import akkord.actors.queue.QueueSettings;
 import akkord.persistence.journal.ReplicatedJournal;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.keeper.KeeperAccess;
@@ -22,9 +25,11 @@ import akkord.sharding.queue.KeeperSharding;
 import akkord.sharding.queue.KeeperSweep;
 import com.google.common.base.Suppliers;
 import com.typesafe.config.Config;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,11 +47,16 @@ final class QueuePlane {
     private final FirstUse region = new FirstUse(this::startRegion);
     private final Supplier<KeeperLink> link;
     private final CompletableFuture<Wiring> wiring = new CompletableFuture<>();
+    private final int nodeId;
     private volatile boolean isInUse;
+
+    /** As of the last image; empty unless this node has the controller. Guarded by this. */
+    private Set<String> servingProcesses = Set.of();
 
     private record Wiring(ControllerAccess controller, NodeServices services) {}
 
-    QueuePlane(ActorSystem<?> system, Config effective, MetadataCache metadata) {
+    QueuePlane(ActorSystem<?> system, Config effective, MetadataCache metadata, int nodeId) {
+        this.nodeId = nodeId;
         this.system = system;
         this.config = effective.getConfig("akkord.queue");
         this.metadata = metadata;
@@ -64,6 +74,7 @@ final class QueuePlane {
 
     /** Called with each image that lists this process. */
     void imageChanged(MetadataImage image) {
+        forwardIfNobodyMay(image);
         if (!isInUse && !hasQueue(image)) return;
         isInUse = true;
         region.begin().exceptionally(failure -> {
@@ -71,6 +82,27 @@ final class QueuePlane {
             return null;
         });
         queues().thenAccept(DurableQueues::imageChanged);
+    }
+
+    /**
+     * One of the nodes that use exchanges forwards the bound topics. After a start or a failure there may be none, so the controller's node
+     * steps in if the cluster has ever used exchanges.
+     */
+    private synchronized void forwardIfNobodyMay(MetadataImage image) {
+        Set<String> before = servingProcesses;
+        servingProcesses = image.controllerNode() != nodeId
+                ? Set.of()
+                : image.nodes().values().stream()
+                        .filter(node -> node.status() == NodeStatus.UP)
+                        .map(NodeImage::incarnation)
+                        .collect(Collectors.toSet());
+        if (servingProcesses.isEmpty() || servingProcesses.equals(before)) return;
+        wiring.thenAcceptAsync(
+                wired -> {
+                    if (ReplicatedJournal.get(system).keptIds().contains(PersistentTopology.PERSISTENCE_ID))
+                        wired.services.forwardBoundTopics();
+                },
+                system.executionContext());
     }
 
     private static boolean hasQueue(MetadataImage image) {

@@ -87,8 +87,8 @@ final class SharePlane {
                 settings.letters().limits(!group.text(DEAD_LETTER_TOPIC).isEmpty()),
                 new DelayLimits(
                         group.flag("akkord.share.delay.enable"),
-                        group.number("akkord.share.retry.ms"),
-                        group.number("akkord.share.retry.max.ms"),
+                        SubscriptionGroups.retryMillis(name, group),
+                        SubscriptionGroups.retryMillisMax(name, group),
                         timersMax,
                         // one less, because both clocks round down
                         System.currentTimeMillis() - clock.getAsLong() - 1),

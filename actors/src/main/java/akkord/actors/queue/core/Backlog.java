@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unfinished messages of a queue. Each is ready, delayed, a dead letter that waits to be copied, or else held by a consumer.
@@ -223,16 +224,20 @@ final class Backlog {
         return lowest;
     }
 
-    /** The oldest dead letters of the reason that has the oldest one. Call it only if there are some besides {@code skipped}. */
-    QueueEffect.CopyLetters oldestLetters(int countMax, OffsetSet skipped) {
-        Map.Entry<DeathReason, OffsetSet> oldest = letters.entrySet().stream()
+    /** The oldest dead letters of the reason that has the oldest one, without {@code skipped}; null if there are none. */
+    Map.@Nullable Entry<DeathReason, List<Span>> oldestLetters(int countMax, OffsetSet skipped) {
+        return letters.entrySet().stream()
                 .map(entry -> Map.entry(entry.getKey(), without(entry.getValue(), skipped)))
                 .filter(entry -> !entry.getValue().isEmpty())
                 .min(Comparator.comparingLong(entry -> entry.getValue().first()))
-                .orElseThrow();
+                .map(oldest -> Map.entry(oldest.getKey(), lowest(oldest.getValue(), countMax)))
+                .orElse(null);
+    }
+
+    static List<Span> lowest(OffsetSet offsets, int countMax) {
         List<Span> spans = new ArrayList<>();
-        collect(oldest.getValue(), countMax, spans);
-        return new QueueEffect.CopyLetters(oldest.getKey(), spans);
+        collect(offsets, countMax, spans);
+        return spans;
     }
 
     /** The unfinished messages from {@code from} to {@code below}, exclusive. */
@@ -285,6 +290,10 @@ final class Backlog {
 
     long timerCount() {
         return dueTimes.size() + expiryTimes.size();
+    }
+
+    long nextExpiryMillis() {
+        return expiryTimes.nextMillis();
     }
 
     long nextTimerMillis() {

@@ -3,7 +3,6 @@ package akkord.actors.queue.core;
 import akkord.actors.queue.core.QueueEvent.Arrived;
 import akkord.actors.queue.core.QueueEvent.Dropped;
 import akkord.actors.queue.core.QueueEvent.Forgotten;
-import akkord.actors.queue.core.QueueEvent.LettersCopied;
 import akkord.actors.queue.core.QueueEvent.Purged;
 import akkord.actors.queue.core.QueueEvent.TimePassed;
 import akkord.actors.queue.core.QueueEvent.Trimmed;
@@ -13,6 +12,7 @@ import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.UnusedQueue;
 import akkord.protocol.queue.keeper.Arrival;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
@@ -34,19 +34,21 @@ public final class QueueCore {
 
     private static final String DELETED = "the queue was deleted";
 
+    /** A use counts from this much later, because its reply takes time to reach the client. */
+    static final long REPLY_MILLIS = 1_000;
+
     private final QueueState state = new QueueState();
     private final QueueOutbox out = new QueueOutbox(state);
     private final QueueLimits limits;
     private final Predicate<String> hasEnded;
     private final Dispatcher dispatcher;
+    private final LetterCopies letters;
     private final List<CatchingUp> catchingUp = new ArrayList<>();
     private QueueOptions options = QueueOptions.DURABLE;
     private long lastUsedMillis;
-    private boolean isCopying;
-    private long copyFromMillis;
 
-    /** Dead letters that their queue has refused. They are tried again at a tick when no others wait. */
-    private OffsetSet refusedLetters = new OffsetSet();
+    /** A client has closed the last consumer of an auto-delete queue. */
+    private boolean isAbandoned;
 
     private record CatchingUp(long end, Consumer<KeeperReply> to) {}
 
@@ -55,6 +57,7 @@ public final class QueueCore {
         this.limits = limits;
         this.hasEnded = hasEnded;
         this.dispatcher = new Dispatcher(state, out, limits);
+        this.letters = new LetterCopies(state, out, limits);
         this.lastUsedMillis = nowMillis;
     }
 
@@ -79,7 +82,7 @@ public final class QueueCore {
 
     public void handle(KeeperRequest request, Consumer<KeeperReply> to, long nowMillis) {
         if (request instanceof KeeperRequest.Forget) onForget(to);
-        else if (state.isForgotten()) out.refuse(to, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, DELETED);
+        else if (isGone()) out.refuse(to, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, DELETED);
         else if (request instanceof KeeperRequest.Consume consume) onSync(consume.sync(), to, nowMillis);
         else if (request instanceof KeeperRequest.Report report) onReport(report.report(), to, nowMillis);
         else if (request instanceof KeeperRequest.CatchUp catchUp) catchingUp.add(new CatchingUp(catchUp.end(), to));
@@ -87,8 +90,9 @@ public final class QueueCore {
         else if (request instanceof KeeperRequest.Purge purge) onPurge(purge.end(), to, nowMillis);
         else if (request instanceof KeeperRequest.Browse browse) onBrowse(browse, to, nowMillis);
         else if (request instanceof KeeperRequest.ListUnfinished list) onListUnfinished(list.from(), to);
-        else if (request instanceof KeeperRequest.Touch) {
+        else if (request instanceof KeeperRequest.Touch || request instanceof KeeperRequest.Abandon) {
             lastUsedMillis = nowMillis;
+            isAbandoned = request instanceof KeeperRequest.Abandon && options.autoDelete();
             out.answer(to, new KeeperReply.Done());
         }
     }
@@ -98,28 +102,33 @@ public final class QueueCore {
      * QueueLimits#tickMillis} apart.
      */
     public void tick(long nowMillis) {
-        if (state.isForgotten()) return;
+        if (state.isClosed()) out.add(new QueueEffect.DeleteQueue());
+        if (isGone()) return;
         endConsumersOfEndedProcesses(nowMillis);
         dispatcher.tick(policy(nowMillis));
         for (CatchingUp each : catchingUp)
             out.refuse(each.to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the queue is still reading its log; try again");
         catchingUp.clear();
-        if (!isCopying && !hasLettersToCopy()) refusedLetters = new OffsetSet();
         if (hasListener()) lastUsedMillis = nowMillis;
-        if (options.unusedMillis() != QueueOptions.NONE && nowMillis - lastUsedMillis >= options.unusedMillis())
-            out.add(new QueueEffect.DeleteQueue());
+        if (!isUnused(nowMillis)) return;
+        if (options.hasDeadLetters()) out.add(new QueueEffect.CatchUp());
+        else close();
+    }
+
+    /** Reports the success of {@link QueueEffect.CatchUp}: no message that would become a dead letter is unknown to the keeper. */
+    public void caughtUp(long nowMillis) {
+        if (isGone()) return;
+        advance(nowMillis);
+        if (isUnused(nowMillis)) close();
     }
 
     /**
      * Reports the result of {@link QueueEffect.CopyLetters}. Both lists are empty if the copy failed.
      *
-     * @param refused letters that the dead-letter queue does not accept, and that must not hold up the others
+     * @param refused letters that a destination does not accept now, and that must not hold up the others
      */
     public void lettersCopied(List<Span> copied, List<Span> refused, long nowMillis) {
-        isCopying = false;
-        refused.forEach(refusedLetters::add);
-        if (copied.isEmpty() && refused.isEmpty()) copyFromMillis = nowMillis + limits.letterRetryMillis();
-        if (!copied.isEmpty() && !state.isForgotten()) out.emit(new LettersCopied(copied));
+        letters.ended(copied, refused, nowMillis);
     }
 
     /** Asks for a snapshot. */
@@ -129,30 +138,30 @@ public final class QueueCore {
 
     /** Ends a batch of inputs. */
     public QueueDecision decide(long nowMillis) {
+        if (isGone()) return out.drain();
         advance(nowMillis);
         catchingUp.removeIf(each -> {
             boolean isDone = each.end <= state.end() || isFull();
             if (isDone) out.answer(each.to, new KeeperReply.Done());
             return isDone;
         });
-        if (hasLettersToCopy() && nowMillis >= copyFromMillis) {
-            isCopying = true;
-            out.add(state.backlog().oldestLetters(limits.lettersPerCopyMax(), refusedLetters));
-        }
+        letters.startNext(nowMillis);
+        isAbandoned = isAbandoned && !hasListener();
+        if (isAbandoned && letters.isIdle()) close();
         return out.drain();
     }
 
     /** When {@link #decide} is to be called, at the latest; Long.MAX_VALUE for never. */
     public long nextDeadlineMillis() {
-        return Math.min(state.backlog().nextTimerMillis(), hasLettersToCopy() ? copyFromMillis : Long.MAX_VALUE);
+        return isGone() ? Long.MAX_VALUE : Math.min(state.backlog().nextTimerMillis(), letters.nextMillis());
     }
 
     /** Whether the queue has no work that would start without a request, so that its keeper can passivate. */
     public boolean isIdle() {
         return state.isForgotten()
                 || (state.consumers().isEmpty()
-                        && state.backlog().letterCount() == 0
-                        && !isCopying
+                        && !state.isClosed()
+                        && letters.isIdle()
                         && nextDeadlineMillis() == Long.MAX_VALUE
                         && options.unusedMillis() == QueueOptions.NONE);
     }
@@ -191,7 +200,8 @@ public final class QueueCore {
                                 .map(each -> asOf(nowMillis, each))
                                 .toList(),
                         report.to(),
-                        report.leaderEpoch()));
+                        report.leaderEpoch(),
+                        report.copies()));
         }
         out.answer(to, new KeeperReply.Position(state.start(), state.end(), state.leaderEpoch(), isFull()));
     }
@@ -252,11 +262,33 @@ public final class QueueCore {
     }
 
     private void onForget(Consumer<KeeperReply> to) {
+        refuseWaiting();
+        if (!state.isForgotten()) out.emit(new Forgotten());
+        out.answer(to, new KeeperReply.Done());
+    }
+
+    private boolean isUnused(long nowMillis) {
+        return letters.isIdle()
+                && !hasListener()
+                && UnusedQueue.isDue(
+                        options, lastUsedMillis + REPLY_MILLIS, state.backlog().nextExpiryMillis(), nowMillis);
+    }
+
+    /** The deletion of the topic cannot be called off, so from now on no declaration may be confirmed, not even by the next keeper. */
+    private void close() {
+        refuseWaiting();
+        out.emit(new QueueEvent.Closed());
+        out.add(new QueueEffect.DeleteQueue());
+    }
+
+    private void refuseWaiting() {
         dispatcher.refuseAll(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, DELETED);
         for (CatchingUp each : catchingUp) out.refuse(each.to, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, DELETED);
         catchingUp.clear();
-        if (!state.isForgotten()) out.emit(new Forgotten());
-        out.answer(to, new KeeperReply.Done());
+    }
+
+    private boolean isGone() {
+        return state.isForgotten() || state.isClosed();
     }
 
     private void endConsumersOfEndedProcesses(long nowMillis) {
@@ -266,10 +298,6 @@ public final class QueueCore {
 
     private long waitingCount() {
         return state.backlog().readyCount() + state.backlog().delayedCount();
-    }
-
-    private boolean hasLettersToCopy() {
-        return !isCopying && state.backlog().letterCount() > refusedLetters.size();
     }
 
     private boolean isFull() {

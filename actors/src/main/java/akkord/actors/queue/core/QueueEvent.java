@@ -2,14 +2,24 @@ package akkord.actors.queue.core;
 
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.CopyRun;
 import akkord.protocol.queue.keeper.Settlement;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The persisted events of a queue. They carry the time and the options that applied, so replay needs neither. */
 public sealed interface QueueEvent extends QueuePersisted {
 
     /** The log has these messages below {@code end}. */
-    record Arrived(List<Arrival> arrivals, long end, int leaderEpoch) implements QueueEvent {}
+    record Arrived(
+            List<Arrival> arrivals,
+            long end,
+            int leaderEpoch,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+            List<CopyRun> copies)
+            implements QueueEvent {}
 
     /** The log has deleted the records below {@code logStart}, although some were not finished. */
     record Trimmed(long logStart) implements QueueEvent {}
@@ -46,6 +56,9 @@ public sealed interface QueueEvent extends QueuePersisted {
 
     /** These dead letters are in the dead-letter queue. */
     record LettersCopied(List<Span> offsets) implements QueueEvent {}
+
+    /** The queue is no longer used. It refuses all requests, and its topic is to be deleted. */
+    record Closed() implements QueueEvent {}
 
     /** The queue was deleted. */
     record Forgotten() implements QueueEvent {}

@@ -2,6 +2,7 @@ package akkord.actors.queue.core;
 
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.DeathReason;
+import akkord.protocol.queue.SeenCopies;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** The persistent state of a queue. Byte arrays are the stored forms of the collections in {@code akkord.protocol.offsets}. */
 @SuppressWarnings("ArrayRecordComponent")
 public record QueueSnapshot(
-        long end, int leaderEpoch, StoredBacklog backlog, List<StoredConsumer> consumers, StoredTotals totals)
+        long end,
+        int leaderEpoch,
+        StoredBacklog backlog,
+        List<StoredConsumer> consumers,
+        StoredTotals totals,
+        @Nullable Additions additions)
         implements QueuePersisted {
 
     /** See the fields of {@link Backlog}. @param sizes null in snapshots from before queues had a limit in bytes */
@@ -38,4 +44,10 @@ public record QueueSnapshot(
             byte[] held) {}
 
     public record StoredTotals(long published, long delivered, long acknowledged) {}
+
+    /** The state that snapshots of 0.3.0 lack. See the fields of {@link QueueState}. */
+    public record Additions(boolean closed, int truncations, List<SeenCopies.Stored> copies) {
+
+        static final Additions NONE = new Additions(false, 0, List.of());
+    }
 }

@@ -18,7 +18,9 @@ import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.DeathReason;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.SeenCopies;
 import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.CopyRun;
 import akkord.protocol.queue.keeper.Settlement;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -41,7 +43,13 @@ final class QueueState {
     private long published;
     private long delivered;
     private long acknowledged;
+    private boolean isClosed;
     private boolean isForgotten;
+
+    /** How often the log has lost records. */
+    private int truncations;
+
+    private SeenCopies copies = new SeenCopies();
 
     void apply(QueueEvent event) {
         isForgotten = event instanceof Forgotten;
@@ -56,8 +64,9 @@ final class QueueState {
         else if (event instanceof LettersCopied copied) Span.forEach(copied.offsets(), backlog::letterCopied);
         else if (event instanceof Trimmed trimmed) remove(0, trimmed.logStart());
         else if (event instanceof Truncated truncated) onTruncated(truncated.end());
+        else if (event instanceof QueueEvent.Closed) isClosed = true;
         else if (event instanceof Forgotten)
-            load(new QueueSnapshot(0, NO_EPOCH, new Backlog().stored(), List.of(), new StoredTotals(0, 0, 0)));
+            load(new QueueSnapshot(0, NO_EPOCH, new Backlog().stored(), List.of(), new StoredTotals(0, 0, 0), null));
     }
 
     private void onArrived(Arrived arrived) {
@@ -67,6 +76,13 @@ final class QueueState {
         }
         end = arrived.end();
         leaderEpoch = arrived.leaderEpoch();
+        if (arrived.copies() != null) arrived.copies().forEach(this::dropRepeated);
+    }
+
+    private void dropRepeated(CopyRun run) {
+        for (long offset = run.first(); offset < run.first() + run.count(); offset++)
+            if (!copies.add(run.idAt(offset)))
+                published -= backlog.remove(offset, offset + 1).size();
     }
 
     private void onGranted(Granted granted) {
@@ -116,6 +132,9 @@ final class QueueState {
         remove(newEnd, end);
         backlog.truncateTimers(newEnd);
         end = newEnd;
+        truncations++;
+        // a copy that was lost may come again
+        copies = new SeenCopies();
     }
 
     private void remove(long from, long below) {
@@ -133,7 +152,8 @@ final class QueueState {
                 leaderEpoch,
                 backlog.stored(),
                 consumers.values().stream().map(Holder::stored).toList(),
-                new StoredTotals(published, delivered, acknowledged));
+                new StoredTotals(published, delivered, acknowledged),
+                new QueueSnapshot.Additions(isClosed, truncations, copies.stored()));
     }
 
     void load(QueueSnapshot snapshot) {
@@ -145,6 +165,11 @@ final class QueueState {
         published = snapshot.totals().published();
         delivered = snapshot.totals().delivered();
         acknowledged = snapshot.totals().acknowledged();
+        QueueSnapshot.Additions additions =
+                Objects.requireNonNullElse(snapshot.additions(), QueueSnapshot.Additions.NONE);
+        isClosed = additions.closed();
+        truncations = additions.truncations();
+        copies = SeenCopies.of(additions.copies());
     }
 
     QueueCounts counts() {
@@ -193,5 +218,13 @@ final class QueueState {
 
     boolean isForgotten() {
         return isForgotten;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    int truncations() {
+        return truncations;
     }
 }

@@ -249,7 +249,7 @@ class QueueCoreTest {
         now += 5_000;
         core.tick(now);
         worker.send(Sync.Step.LEAVE, 0, List.of());
-        now += 4_999;
+        now += 4_999 + QueueCore.REPLY_MILLIS;
         core.tick(now);
         decide();
         assertThat(chores).isEmpty();
@@ -278,6 +278,45 @@ class QueueCoreTest {
                                 .mapToLong(chunk -> chunk.length + 24)
                                 .sum())
                 .isLessThan(10_000_000);
+    }
+
+    @Test
+    void refusedLettersLetLaterOnesPassAndAreAllTriedAgain() {
+        start(QueueOptions.builder().deadLetterExchange("retry").build());
+        arrive(350, 0, 0, now);
+        Set<Long> copied = new HashSet<>();
+        for (long room : List.of(349L, 0L)) {
+            for (int step = 0; step < 30; step++, now += 100) {
+                decide();
+                if (chores.isEmpty()) continue;
+                List<Span> taken = new ArrayList<>();
+                List<Span> refused = new ArrayList<>();
+                Span.forEach(
+                        ((QueueEffect.CopyLetters) chores.remove(0)).letters().offsets(),
+                        offset -> Span.append(offset >= room ? taken : refused, offset));
+                Span.forEach(taken, copied::add);
+                core.lettersCopied(taken, refused, now);
+            }
+            assertThat(copied).hasSize((int) (350 - room));
+        }
+    }
+
+    @Test
+    void anAutoDeleteQueueClosesOnlyWhenAClientHasClosedItsLastConsumer() {
+        start(QueueOptions.builder().autoDelete(true).build());
+        Worker first = new Worker("a");
+        new Worker("restarted");
+        first.send(Sync.Step.LEAVE, 0, List.of());
+        ask(new KeeperRequest.Abandon());
+        endedProcesses.add("restarted");
+        core.tick(now);
+        decide();
+        assertThat(chores).isEmpty();
+
+        ask(new KeeperRequest.Abandon());
+
+        assertThat(chores).containsExactly(new QueueEffect.DeleteQueue());
+        assertThat(ask(new KeeperRequest.Touch())).isInstanceOf(KeeperReply.Refused.class);
     }
 
     private void start(QueueOptions options) {

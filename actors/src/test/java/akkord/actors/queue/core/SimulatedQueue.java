@@ -206,7 +206,7 @@ final class SimulatedQueue {
             if (effect instanceof QueueEffect.Answer answer) answer.to().accept(answer.reply());
             else if (effect instanceof QueueEffect.CopyLetters copy)
                 later(() -> {
-                    List<Span> asked = copy.offsets();
+                    List<Span> asked = copy.letters().offsets();
                     List<Span> copied = asked.subList(0, random.nextInt(asked.size() + 1));
                     List<Span> refused =
                             random.nextInt(8) == 0 ? asked.subList(copied.size(), asked.size()) : List.of();
@@ -280,6 +280,7 @@ final class SimulatedQueue {
                 kept.expiryTimes(),
                 kept.dead(),
                 fault == QueueFault.SNAPSHOT_LOSES_SIZES ? List.of() : kept.sizes());
-        return new QueueSnapshot(whole.end(), whole.leaderEpoch(), backlog, whole.consumers(), whole.totals());
+        return new QueueSnapshot(
+                whole.end(), whole.leaderEpoch(), backlog, whole.consumers(), whole.totals(), whole.additions());
     }
 }

@@ -13,15 +13,26 @@ public interface KeeperChores {
     /**
      * The result of a copy of dead letters. Letters in neither list are still to be copied.
      *
-     * @param refused letters that the dead-letter queue refuses for their size or content
+     * @param refused letters that must wait, and that later ones may pass
      * @param failure why a letter was not copied; null if none failed
      */
     record Copy(
             List<Span> copied, List<Span> refused, @Nullable Throwable failure) {}
 
-    /** Publishes some of the messages, from the first on, to the dead-letter queue. */
-    CompletionStage<Copy> copyDeadLetters(TopicId queue, DeathReason reason, List<Span> offsets);
+    /**
+     * Dead letters to be copied.
+     *
+     * @param truncations how often the queue's log has lost records, and given their offsets to other messages
+     * @param doneBelow the queue has finished every message below it
+     */
+    record Letters(DeathReason reason, List<Span> offsets, int truncations, long doneBelow) {}
 
-    /** Deletes a queue that was unused for too long. */
+    /** Publishes some of the messages, from the first on, to the dead-letter queue or exchange. */
+    CompletionStage<Copy> copyDeadLetters(TopicId queue, Letters letters);
+
+    /** Completes when the keeper knows every message that was confirmed before this call. */
+    CompletionStage<?> catchUp(TopicId queue);
+
+    /** Deletes a queue that its keeper has closed. */
     CompletionStage<?> delete(TopicId queue);
 }

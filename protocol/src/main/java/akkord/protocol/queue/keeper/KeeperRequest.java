@@ -15,6 +15,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @Type(value = KeeperRequest.Browse.class, name = "browse"),
     @Type(value = KeeperRequest.ListUnfinished.class, name = "list-unfinished"),
     @Type(value = KeeperRequest.Touch.class, name = "touch"),
+    @Type(value = KeeperRequest.Abandon.class, name = "abandon"),
     @Type(value = KeeperRequest.Forget.class, name = "forget")
 })
 public sealed interface KeeperRequest {
@@ -42,6 +43,9 @@ public sealed interface KeeperRequest {
 
     /** Counts as a use of the queue. Answered with {@link KeeperReply.Done}. */
     record Touch() implements KeeperRequest {}
+
+    /** A client has closed a consumer of an auto-delete queue, which is deleted if it has no other. Answered with {@link KeeperReply.Done}. */
+    record Abandon() implements KeeperRequest {}
 
     /** Deletes the keeper's state, because the queue's topic was deleted. Answered with {@link KeeperReply.Done}. */
     record Forget() implements KeeperRequest {}

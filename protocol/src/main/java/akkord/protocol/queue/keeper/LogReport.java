@@ -1,6 +1,7 @@
 package akkord.protocol.queue.keeper;
 
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What the leader of a queue's partition has found in its log. The keeper takes it only if it is based on the keeper's present
@@ -10,9 +11,27 @@ import java.util.List;
  * @param basisEpoch {@link KeeperReply.Position#leaderEpoch} as the leader knows it
  * @param from where the report begins. Below {@code basisEnd} if the log has lost records that were reported earlier
  * @param to the offset after the report. Offsets without an arrival hold no message: they are markers, aborted, or deleted
+ * @param copies the arrivals that the node has copied from other queues
  */
 public record LogReport(
-        int leaderEpoch, long logStart, long basisEnd, int basisEpoch, long from, long to, List<Arrival> arrivals) {
+        int leaderEpoch,
+        long logStart,
+        long basisEnd,
+        int basisEpoch,
+        long from,
+        long to,
+        List<Arrival> arrivals,
+        List<CopyRun> copies) {
+
+    public LogReport {
+        // a node of 0.3.0 sends none
+        copies = Objects.requireNonNullElse(copies, List.of());
+    }
+
+    public LogReport(
+            int leaderEpoch, long logStart, long basisEnd, int basisEpoch, long from, long to, List<Arrival> arrivals) {
+        this(leaderEpoch, logStart, basisEnd, basisEpoch, from, to, arrivals, List.of());
+    }
 
     /** Keeps a report well below the size of a message between nodes. */
     public static final int ARRIVALS_MAX = 2_000;

@@ -1,7 +1,6 @@
 package akkord.protocol.services.broker;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
@@ -16,7 +15,6 @@ import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.broker.core.Router;
-import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.Routed;
@@ -93,7 +91,8 @@ public final class Broker implements ExchangeAccess {
                 exchange,
                 letter,
                 DeadLetter.copyKeys(letter),
-                to -> to.kind() == Endpoint.Kind.QUEUE && Deaths.isCycle(letter.headers(), to.name()));
+                to -> to.kind() == Endpoint.Kind.QUEUE && Deaths.isCycle(letter.headers(), to.name()),
+                CompletableFuture::failedFuture);
     }
 
     /** This node's metrics. */
@@ -103,17 +102,31 @@ public final class Broker implements ExchangeAccess {
     }
 
     /**
-     * Publishes for the node itself. Of several destinations, one that is full or refuses the message is left out, because after a failure
-     * the caller repeats the message for all of them.
+     * Publishes for the node itself. It fails unless every destination has the message, and the caller then repeats it.
+     *
+     * @param onFailure may give up one destination's copy
      */
     CompletionStage<Routed> forward(
-            String host, String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
+            String host,
+            String exchange,
+            QueueMessage message,
+            List<String> moreKeys,
+            Predicate<Endpoint> skips,
+            Function<Throwable, CompletionStage<Routed>> onFailure) {
         return topology.whenCurrent(() ->
                         pacer.add(message, () -> routing.routeForwarded(host, exchange, message, moreKeys, skips)))
                 .thenCompose(copies -> {
-                    if (copies.size() > 1) copies.replaceAll(copy -> copy.exceptionallyCompose(this::droppedIfRefused));
+                    copies.replaceAll(copy -> copy.exceptionallyCompose(onFailure));
                     return MessageRouting.all(copies);
+                })
+                .whenComplete((routed, failure) -> {
+                    if (failure == null) routing.forwarded.finished(message.copyId());
                 });
+    }
+
+    /** Has this node follow the topology, so that it forwards the bound topics unless another node does. */
+    public void follow() {
+        topology.whenCurrent(() -> completedFuture(null));
     }
 
     @Override
@@ -164,12 +177,5 @@ public final class Broker implements ExchangeAccess {
     /** Whether the message's size or content was refused. Any other failure, even an unexpected one, is no reason to give it up. */
     static boolean refusesMessage(CallFailure why) {
         return why.isTooLarge() || why.code() == Status.Code.INVALID_ARGUMENT;
-    }
-
-    private CompletionStage<Routed> droppedIfRefused(Throwable failure) {
-        CallFailure why = CallFailure.of(failure);
-        if (!refusesMessage(why) && BrokerFailure.of(why).kind() != BrokerFailure.Kind.FULL) return failedFuture(why);
-        routing.dropped.increment();
-        return completedFuture(Routed.UNROUTABLE);
     }
 }

@@ -32,7 +32,7 @@ final class BrokerMetrics {
                         .is(routing.unroutable.doubleValue()),
                 counter(
                                 "dropped_total",
-                                "Copies of dead letters and forwarded records that one of several destinations has refused.")
+                                "Copies of forwarded records that a destination has refused for their size or content.")
                         .is(routing.dropped.doubleValue()));
     }
 

@@ -1,13 +1,16 @@
 package akkord.protocol.services.broker;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Instance;
 import akkord.protocol.exchange.TopologyChange;
 import akkord.protocol.exchange.TopologyRules;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
@@ -64,13 +67,16 @@ final class HostQueues implements Queues {
     private CompletionStage<QueueInfo> declareNamed(String queue, QueueOptions options) {
         MetadataImage before = broker.context.metadata().image();
         CompletionStage<QueueInfo> declared = cluster.declare(queue, options);
-        if (options.kind() != QueueOptions.Kind.DURABLE
-                || before.nodes().size() == 1
-                || QueueConfig.find(before, queue).isPresent()) return declared;
-        return declared.thenCompose(created -> broker.topology
-                .change(new TopologyChange.RequireImage(
-                        broker.context.metadata().image().version()))
-                .thenApply(known -> created));
+        if (options.kind() != QueueOptions.Kind.DURABLE || before.nodes().size() == 1) return declared;
+        Optional<TopicId> earlier = QueueConfig.find(before, queue).map(TopicImage::id);
+        return declared.thenCompose(
+                created -> earlier.filter(broker.context.metadata().image().topicNames()::containsKey)
+                                .isPresent()
+                        ? completedFuture(created)
+                        : broker.topology
+                                .change(new TopologyChange.RequireImage(
+                                        broker.context.metadata().image().version()))
+                                .thenApply(known -> created));
     }
 
     @Override

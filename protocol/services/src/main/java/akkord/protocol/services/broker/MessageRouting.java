@@ -15,6 +15,7 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.QueueOptions.Overflow;
 import akkord.protocol.queue.field.MessageFields;
 import akkord.protocol.services.broker.core.Destination;
@@ -27,6 +28,7 @@ import akkord.protocol.services.queue.temporary.CombinedQueues;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -54,8 +56,10 @@ final class MessageRouting {
     final LongAdder published = new LongAdder();
     final LongAdder unroutable = new LongAdder();
 
-    /** Copies of dead letters and forwarded records that a queue has refused, and that are not repeated. */
+    /** Copies of forwarded records that a destination has refused for their size or content, and that are not repeated. */
     final LongAdder dropped = new LongAdder();
+
+    final ForwardedCopies forwarded = new ForwardedCopies(Duration.ofSeconds(5));
 
     private final BrokerContext context;
     private final TopologyCopy topology;
@@ -103,20 +107,27 @@ final class MessageRouting {
     }
 
     /**
-     * As {@link #route}, for a caller that repeats refused messages. A message that a full queue turns into its own dead letter counts as
+     * As {@link #route}, for a caller that repeats refused messages. A message that a full temporary queue turns into its own dead letter counts as
      * stored, since each repetition would make another letter.
      */
     List<CopyPacer.Copy> routeForwarded(
             String host, String exchange, QueueMessage sent, List<String> moreKeys, Predicate<Endpoint> skips) {
-        return route(host, exchange, sent, moreKeys, skips, (to, message) -> append(host, to, message)
-                .exceptionallyCompose(failure -> unlessDeadLettered(host, to.endpoint(), failure)));
+        return route(
+                host,
+                exchange,
+                sent,
+                moreKeys,
+                skips,
+                (to, message) -> forwarded.write(message.copyId(), to, () -> append(host, to, message)
+                        .exceptionallyCompose(failure -> unlessDeadLettered(host, to.endpoint(), failure))));
     }
 
     private CompletionStage<Void> unlessDeadLettered(String host, Endpoint to, Throwable failure) {
         if (to.kind() != Endpoint.Kind.QUEUE || !BrokerFailure.of(failure).isAtMaximumLength())
             return failedFuture(failure);
         return queues.find(HostQueues.clusterName(host, to.name()))
-                .thenCompose(found -> found.filter(queue -> queue.options().overflow() == Overflow.REJECT_PUBLISH_DLX)
+                .thenCompose(found -> found.filter(queue -> queue.options().overflow() == Overflow.REJECT_PUBLISH_DLX
+                                        && queue.options().kind() != QueueOptions.Kind.DURABLE)
                                 .isPresent()
                         ? completedFuture(null)
                         : failedFuture(failure));
@@ -217,7 +228,8 @@ final class MessageRouting {
         OptionalInt partition = RoutingSettings.areSet(topic.config())
                 ? OptionalInt.empty()
                 : OptionalInt.of(context.nodeId() % topic.partitions().size());
-        return outcome(topics.append(topic.name(), partition, message))
+        Destination to = new Destination(Endpoint.topic(topic.name()), null);
+        return outcome(forwarded.write(message.copyId(), to, () -> topics.append(topic.name(), partition, message)))
                 .thenApply(stored -> Routed.UNROUTABLE)
                 .exceptionallyCompose(failure -> CallFailure.of(failure).isTooLarge()
                         ? completedFuture(Routed.UNROUTABLE)
@@ -241,6 +253,6 @@ final class MessageRouting {
         List<RecordHeader> headers = new ArrayList<>(message.headers());
         if (hasHeader) headers.removeIf(header -> header.name().equals(EXCHANGE_HEADER));
         if (!exchange.isEmpty()) headers.add(new RecordHeader(EXCHANGE_HEADER, ByteString.copyFromUtf8(exchange)));
-        return new QueueMessage(message.key(), message.body(), headers);
+        return new QueueMessage(message.key(), message.body(), headers, message.copyId());
     }
 }

@@ -1,6 +1,7 @@
 package akkord.protocol.services.broker;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.Done;
 import akka.stream.KillSwitches;
@@ -11,6 +12,7 @@ import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Link;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.services.client.Acknowledgement;
 import akkord.protocol.services.client.CallFailure;
@@ -59,9 +61,9 @@ final class TopicForwarder {
         this.exchange = link.binding().destination().name();
     }
 
-    /** Such a group has no delivery limit. */
+    /** Such a group has no delivery limit, and a released record pauses without holding up the others. */
     static String group(Link link) {
-        return SubscriptionGroups.PREFIX + "exchange:"
+        return SubscriptionGroups.FORWARDER_PREFIX
                 + Long.toHexString(Objects.requireNonNull(link.instance()).number());
     }
 
@@ -100,9 +102,8 @@ final class TopicForwarder {
 
     private CompletionStage<List<Acknowledgement>> forward(List<QueueEvent.Delivery> deliveries) {
         List<CompletableFuture<Acknowledgement>> outcomes = deliveries.stream()
-                .map(delivery -> publish(delivery.record())
-                        .thenApply(routed -> AckType.ACCEPT)
-                        .exceptionallyCompose(failure -> afterFailure(delivery.record(), CallFailure.of(failure)))
+                .map(delivery -> publish(delivery.record(), delivery.partition().partition())
+                        .handle((routed, failure) -> failure == null ? AckType.ACCEPT : AckType.RELEASE)
                         .thenApply(delivery::acknowledgement)
                         .toCompletableFuture())
                 .toList();
@@ -111,7 +112,7 @@ final class TopicForwarder {
     }
 
     /** A record that the exchange itself has written to the topic does not return to it. */
-    private CompletionStage<Routed> publish(FetchedRecord record) {
+    private CompletionStage<Routed> publish(FetchedRecord record, int partition) {
         // The group reads by name, so until the binding is removed it also gets the records of a new topic.
         if (!Objects.requireNonNull(link.instance())
                 .existsIn(broker.context.metadata().image())) return completedFuture(Routed.UNROUTABLE);
@@ -129,25 +130,28 @@ final class TopicForwarder {
                         ? record.getKey()
                         : ByteString.copyFromUtf8(link.binding().key()),
                 record.getValue(),
-                headers);
+                headers,
+                new CopyId(group(link) + "." + partition, record.getOffset(), CopyId.UNKNOWN));
         if (broker.routing.hasWritten(link.host(), exchange, topic, message)) return completedFuture(Routed.UNROUTABLE);
         return broker.forward(
                 link.host(),
                 exchange,
                 message,
                 List.of(),
-                to -> to.kind() == Endpoint.Kind.TOPIC && ("," + path + ",").contains("," + to.name() + ","));
+                to -> to.kind() == Endpoint.Kind.TOPIC && ("," + path + ",").contains("," + to.name() + ","),
+                failure -> skipIfRefused(record, CallFailure.of(failure)));
     }
 
-    private CompletionStage<AckType> afterFailure(FetchedRecord record, CallFailure why) {
-        if (!Broker.refusesMessage(why))
-            return broker.context.after(RETRY_PAUSE).thenApply(paused -> AckType.RELEASE);
+    /** Gives a copy up only for its size or content. */
+    private CompletionStage<Routed> skipIfRefused(FetchedRecord record, CallFailure why) {
+        if (!Broker.refusesMessage(why)) return failedFuture(why);
+        broker.routing.dropped.increment();
         LOG.warn(
-                "the record at offset {} of topic {} is not forwarded to exchange {}: {}",
+                "a destination of exchange {} refuses the record at offset {} of topic {}, and gets no copy: {}",
+                exchange,
                 record.getOffset(),
                 topic,
-                exchange,
                 why.getMessage());
-        return completedFuture(AckType.ACCEPT);
+        return completedFuture(Routed.UNROUTABLE);
     }
 }

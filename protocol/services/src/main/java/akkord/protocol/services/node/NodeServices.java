@@ -372,6 +372,11 @@ public final class NodeServices {
         return durableQueues.get();
     }
 
+    /** Starts to forward the topics that are bound to exchanges, although no client of this node may use exchanges. */
+    public void forwardBoundTopics() {
+        broker.get().follow();
+    }
+
     private Broker withMetrics(Broker created) {
         exchangeMetrics = created::report;
         return created;

@@ -1,8 +1,10 @@
 package akkord.protocol.services.queue;
 
 import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.queue.CopyId;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,11 +12,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the routing key, MQTT topic or STOMP destination under which it was published, if the door has one
  * @param headers see {@link akkord.protocol.queue.MessageHeaders}
+ * @param copyId set only while the node itself copies the message from a queue or topic
  */
-public record QueueMessage(@Nullable ByteString key, ByteString body, List<RecordHeader> headers) {
+public record QueueMessage(
+        @Nullable ByteString key,
+        ByteString body,
+        List<RecordHeader> headers,
+        @Nullable CopyId copyId) {
 
     public QueueMessage {
         headers = List.copyOf(headers);
+    }
+
+    public QueueMessage(@Nullable ByteString key, ByteString body, List<RecordHeader> headers) {
+        this(key, body, headers, null);
+    }
+
+    public QueueMessage asCopy(@Nullable CopyId id) {
+        return new QueueMessage(key, body, headers, id);
+    }
+
+    /** The id by which a queue recognizes a repetition of this message, if it is to remember one. */
+    public Optional<CopyId> rememberedId() {
+        return Optional.ofNullable(copyId).filter(id -> id.doneBelow() != CopyId.UNKNOWN);
     }
 
     public static QueueMessage of(ByteString body, RecordHeader... headers) {

@@ -48,7 +48,7 @@ public final class DurableQueues {
     }
 
     public KeeperChores chores() {
-        return new Chores(context, catalog, reader, letters);
+        return new Chores(context, catalog, keepers, reader, letters);
     }
 
     /** Called after every change of the metadata. Does not block, and handles changes that come quickly together. */

@@ -1,8 +1,12 @@
 package akkord.protocol.services.queue.durable;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.DeathReason;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueCounts;
@@ -31,6 +35,8 @@ import java.util.function.Function;
 /** One connection's access to the durable queues. Any thread. */
 final class DurableSession implements Queues {
 
+    private static final int DECLARATIONS_MAX = 3;
+
     private final DurableQueues node;
     private final Set<DurableSubscription> subscriptions = new HashSet<>(0);
     private boolean isClosed;
@@ -41,13 +47,26 @@ final class DurableSession implements Queues {
 
     @Override
     public CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
-        return CompletableFuture.completedFuture(name)
+        return declare(name, options, DECLARATIONS_MAX);
+    }
+
+    /** A queue that deletes itself confirms the declaration only while it is open. Otherwise its deletion is completed, and it is made anew. */
+    private CompletionStage<QueueInfo> declare(String name, QueueOptions options, int attempts) {
+        return completedFuture(name)
                 .thenCompose(declared -> node.catalog.declare(declared, options))
-                .thenCompose(queue -> options.unusedMillis() == QueueOptions.NONE
-                        ? CompletableFuture.completedFuture(queue.info())
-                        : node.keepers
-                                .ask(queue, new KeeperRequest.Touch(), KeeperReply.Done.class)
-                                .thenApply(done -> queue.info()));
+                .thenCompose(queue -> {
+                    if (!queue.deletesItself()) return completedFuture(queue.info());
+                    return node.keepers
+                            .ask(queue, new KeeperRequest.Touch(), KeeperReply.Done.class)
+                            .thenApply(done -> queue.info())
+                            .exceptionallyCompose(failure -> attempts > 1
+                                            && GrpcStatuses.refusal(failure).code()
+                                                    == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                                    ? node.catalog
+                                            .delete(queue.id())
+                                            .thenCompose(deleted -> declare(name, options, attempts - 1))
+                                    : failedFuture(failure));
+                });
     }
 
     @Override
@@ -90,11 +109,22 @@ final class DurableSession implements Queues {
             messages.forEach(this::check);
             CompletionStage<Void> written = node.writer.append(queue, messages);
             if (queue.options().overflow() != QueueOptions.Overflow.REJECT_PUBLISH_DLX) return written;
-            return written.whenComplete((done, failure) -> {
-                if (failure != null && GrpcStatuses.refusal(failure).condition() == Condition.QUEUE_AT_MAXIMUM_LENGTH)
-                    messages.forEach(refused -> node.letters.write(queue, refused, DeathReason.MAXLEN));
-            });
+            return written.exceptionallyCompose(
+                    failure -> GrpcStatuses.refusal(failure).condition() == Condition.QUEUE_AT_MAXIMUM_LENGTH
+                            ? deadLetter(queue, messages, failure)
+                            : failedFuture(failure));
         });
+    }
+
+    /** A client learns of the refusal. For the node's own copy, its dead letter counts as the copy, and the source repeats it until then. */
+    private CompletionStage<Void> deadLetter(StoredQueue queue, List<QueueMessage> refused, Throwable full) {
+        CopyId id = refused.get(0).copyId();
+        if (id != null)
+            return node.letters
+                    .write(queue, refused.get(0), DeathReason.MAXLEN, id.refusedBy(queue.name()))
+                    .thenRun(() -> {});
+        refused.forEach(message -> node.letters.write(queue, message, DeathReason.MAXLEN, null));
+        return failedFuture(full);
     }
 
     @Override

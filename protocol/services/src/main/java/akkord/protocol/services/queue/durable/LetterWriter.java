@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.DeathReason;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueOptions;
@@ -11,14 +12,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the dead letters of durable queues to their dead-letter queue or exchange. Any thread. */
 record LetterWriter(QueueCatalog catalog, QueueWriter writer, Supplier<ExchangeAccess> exchanges) {
 
     /** Fails if the dead-letter queue is missing or refuses the letter. */
-    CompletionStage<?> write(StoredQueue queue, QueueMessage message, DeathReason reason) {
+    CompletionStage<?> write(StoredQueue queue, QueueMessage message, DeathReason reason, @Nullable CopyId id) {
         QueueOptions options = queue.options();
-        Optional<QueueMessage> letter = DeadLetter.of(queue.info(), message, reason, System.currentTimeMillis());
+        Optional<QueueMessage> letter = DeadLetter.of(queue.info(), message, reason, System.currentTimeMillis())
+                .map(made -> made.asCopy(id));
         if (letter.isEmpty() || !options.hasDeadLetters()) return CompletableFuture.completedFuture(null);
         if (options.deadLetterExchange() != null)
             return exchanges.get().routeDeadLetter(new QueueConfig(queue.name(), options).host(), letter.get());

@@ -5,6 +5,7 @@ import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
 import akkord.protocol.codec.DecodingPermit;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.partition.AbortedBatches;
@@ -14,6 +15,7 @@ import akkord.protocol.partition.PartitionView;
 import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.CopyRun;
 import akkord.protocol.queue.keeper.KeeperReply.Position;
 import akkord.protocol.queue.keeper.LogReport;
 import com.google.protobuf.ByteString;
@@ -38,6 +40,7 @@ final class LogScan {
     private final LogReader log;
     private final int decompressedBytesMax;
     private final List<Arrival> arrivals = new ArrayList<>();
+    private final List<CopyRun> copies = new ArrayList<>(0);
 
     private LogScan(StoredQueue queue, LogReader log, int decompressedBytesMax) {
         this.queue = queue;
@@ -54,7 +57,14 @@ final class LogScan {
         LogScan scan = new LogScan(queue, log, decompressedBytesMax);
         if (to < view.lastStableOffset() && !keeper.isFull()) to = scan.read(to, view.lastStableOffset());
         return new LogReport(
-                view.leaderEpoch(), view.logStartOffset(), keeper.end(), keeper.leaderEpoch(), from, to, scan.arrivals);
+                view.leaderEpoch(),
+                view.logStartOffset(),
+                keeper.end(),
+                keeper.leaderEpoch(),
+                from,
+                to,
+                scan.arrivals,
+                scan.copies);
     }
 
     /**
@@ -82,7 +92,8 @@ final class LogScan {
                 while (records.next()) {
                     // records from before the topic became a queue were not checked, and may have wrong offsets
                     if (records.offset() < next || records.offset() >= Math.min(below, records.nextOffset())) continue;
-                    if (arrivals.size() >= LogReport.ARRIVALS_MAX) return records.offset();
+                    if (arrivals.size() >= LogReport.ARRIVALS_MAX || copies.size() >= CopyRun.PER_REPORT_MAX)
+                        return records.offset();
                     append(records);
                     next = records.offset() + 1;
                 }
@@ -111,11 +122,13 @@ final class LogScan {
         record.key();
         ByteString body = record.value();
         boolean needsSize = queue.options().bytesMax() != QueueOptions.NONE;
-        Arrival.append(arrivals, record.offset(), terms(record), body != null && needsSize ? body.size() : 0);
+        List<RecordHeader> headers = record.headers();
+        Arrival.append(arrivals, record.offset(), terms(record, headers), body != null && needsSize ? body.size() : 0);
+        queue.copyId(headers).ifPresent(id -> CopyRun.append(copies, record.offset(), id));
     }
 
-    private MessageTerms terms(BatchReader record) throws IOException {
-        MessageTerms terms = MessageTerms.of(record.headers(), record.timestampMillis(), queue.options());
+    private MessageTerms terms(BatchReader record, List<RecordHeader> headers) {
+        MessageTerms terms = MessageTerms.of(headers, record.timestampMillis(), queue.options());
         long expires = terms.expiresMillis();
         if (expires == MessageTerms.NEVER || expires - record.timestampMillis() < COARSE_FROM_MILLIS) return terms;
         return new MessageTerms(terms.priority(), terms.dueMillis(), (expires + 999) / 1_000 * 1_000);

@@ -224,7 +224,8 @@ final class MessageReader {
     private static QueueDelivery delivery(FetchedRecord record, Offer offer) {
         List<RecordHeader> headers = new ArrayList<>(record.getHeadersCount());
         for (Header header : record.getHeadersList())
-            headers.add(new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null));
+            if (!header.getNameBytes().equals(StoredQueue.COPY_HEADER))
+                headers.add(new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null));
         return new QueueDelivery(
                 record.getOffset(),
                 record.getTimestampMs(),

@@ -49,6 +49,15 @@ final class QueueCatalog {
         return find(name).orElseThrow(() -> StoredQueue.missing(name));
     }
 
+    /** @throws RefusedException there is none */
+    StoredQueue require(TopicId id) {
+        return context.metadata()
+                .image()
+                .topic(id)
+                .flatMap(StoredQueue::of)
+                .orElseThrow(() -> StoredQueue.missing(id.toString()));
+    }
+
     List<StoredQueue> all() {
         return context.metadata().image().topics().values().stream()
                 .flatMap(topic -> StoredQueue.of(topic).stream())

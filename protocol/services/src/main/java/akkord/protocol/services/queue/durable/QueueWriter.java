@@ -10,6 +10,7 @@ import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.queue.QueueMessage;
@@ -175,7 +176,7 @@ final class QueueWriter {
         if (calls.isEmpty()) return CompletableFuture.completedFuture(null);
         if (!queue.existsIn(context.metadata().image())) throw queue.deleted();
         List<NewRecord> records = new ArrayList<>(calls.size());
-        for (Call call : calls) for (QueueMessage message : call.messages) records.add(record(message));
+        for (Call call : calls) for (QueueMessage message : call.messages) records.add(record(queue, message));
         ProduceRequest request = ProduceRequest.newBuilder()
                 .setTopic(queue.topic())
                 .setPartition(0)
@@ -191,16 +192,21 @@ final class QueueWriter {
         });
     }
 
-    private static NewRecord record(QueueMessage message) {
+    /** Only the node sets the header of a copy. */
+    private NewRecord record(StoredQueue queue, QueueMessage message) {
         NewRecord.Builder record = NewRecord.newBuilder().setValue(message.body());
         ByteString key = message.key();
         if (key != null) record.setKey(key);
-        for (RecordHeader header : message.headers()) {
-            Header.Builder copy = Header.newBuilder().setName(header.name().toStringUtf8());
-            ByteString value = header.value();
-            if (value != null) copy.setValue(value);
-            record.addHeaders(copy);
-        }
+        for (RecordHeader header : message.headers())
+            if (!header.name().equals(StoredQueue.COPY_HEADER)) record.addHeaders(header(header));
+        if (message.copyId() != null && context.metadata().image().allows(Feature.QUEUE_COPIES))
+            message.rememberedId().ifPresent(id -> record.addHeaders(header(queue.header(id))));
         return record.build();
+    }
+
+    private static Header.Builder header(RecordHeader header) {
+        Header.Builder copy = Header.newBuilder().setName(header.name().toStringUtf8());
+        ByteString value = header.value();
+        return value == null ? copy : copy.setValue(value);
     }
 }

@@ -1,18 +1,25 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.CopyId;
+import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.queue.QueueInfo;
+import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
 
 /** A durable queue. The id tells it from an earlier or later one of the same name. */
 record StoredQueue(TopicId id, String name, String topic, QueueOptions options) {
+
+    static final ByteString COPY_HEADER = ByteString.copyFromUtf8(CopyId.HEADER);
 
     static Optional<StoredQueue> of(TopicImage topic) {
         return QueueConfig.of(topic)
@@ -37,5 +44,21 @@ record StoredQueue(TopicId id, String name, String topic, QueueOptions options) 
 
     QueueInfo info() {
         return new QueueInfo(name, topic, options);
+    }
+
+    boolean deletesItself() {
+        return options.autoDelete() || options.unusedMillis() != QueueOptions.NONE;
+    }
+
+    /** The header of a record that is a copy. It names this queue, so that it counts in no other topic to which a client takes it. */
+    RecordHeader header(CopyId copy) {
+        return MessageHeaders.of(CopyId.HEADER, id + " " + copy.text());
+    }
+
+    Optional<CopyId> copyId(List<RecordHeader> headers) {
+        return MessageHeaders.text(headers, CopyId.HEADER).flatMap(text -> {
+            String own = id + " ";
+            return text.startsWith(own) ? CopyId.parse(text.substring(own.length())) : Optional.empty();
+        });
     }
 }
