@@ -38,6 +38,7 @@ final class PartitionChange {
     private boolean pinned;
     private boolean balancing;
     private boolean renewed;
+    private int epochUsed;
     private boolean preferred;
     private boolean uncleanAsked;
     private boolean asked;
@@ -72,6 +73,7 @@ final class PartitionChange {
         this.lastKnown = amongReplicas(before.lastKnownLeaders());
         this.adding = before.addingReplicas();
         this.removing = before.removingReplicas();
+        this.epochUsed = before.leaderEpoch();
         this.pinned = before.pinned();
         this.balancing = before.balancing();
     }
@@ -231,6 +233,12 @@ final class PartitionChange {
         return this;
     }
 
+    /** Begins a leader epoch above {@code epoch}, which is later than the current one. */
+    PartitionChange inEpochAbove(int epoch) {
+        epochUsed = epoch;
+        return inNewEpoch();
+    }
+
     PartitionChange unpin() {
         pinned = false;
         return this;
@@ -269,7 +277,7 @@ final class PartitionChange {
                 || !context.rules().mayKeepEpoch(before.replicas(), replicas);
         PartitionImage same = image(leader, before.leaderEpoch(), before.partitionEpoch());
         if (!newEpoch && !asked && same.equals(before)) return before;
-        return image(leader, before.leaderEpoch() + (newEpoch ? 1 : 0), before.partitionEpoch() + 1);
+        return image(leader, epochUsed + (newEpoch ? 1 : 0), before.partitionEpoch() + 1);
     }
 
     private PartitionImage image(int leader, int leaderEpoch, int partitionEpoch) {

@@ -65,10 +65,16 @@ final class ReportReplicasHandler implements CommandHandler<ReportReplicas, Alte
         return switch (report.news()) {
             case OFFLINE -> current ? change.offline(node).result() : before;
             case CANNOT_WRITE -> current ? change.cannotWrite(node).result() : before;
-            case REOPENED -> current ? change.restarted(node).result() : before;
-            case REOPENED_WITH_LOSSES -> change.reopenedWithLosses(node).result();
+            case REOPENED -> current ? inEpochAbove(report, change.restarted(node), before) : before;
+            case REOPENED_WITH_LOSSES -> inEpochAbove(report, change.reopenedWithLosses(node), before);
             case DAMAGED -> current ? change.damaged(node).result() : before;
         };
+    }
+
+    /** A replica knows a later epoch than the controller only if the journal was restored from a copy. */
+    private static PartitionImage inEpochAbove(ReplicaReport report, PartitionChange change, PartitionImage before) {
+        return (report.leaderEpoch() > before.leaderEpoch() ? change.inEpochAbove(report.leaderEpoch()) : change)
+                .result();
     }
 
     private static String why(int node, List<ReplicaReport> reports) {

@@ -55,6 +55,15 @@ class DamagedReplicasTest {
     }
 
     @Test
+    void aReplicaWithRecordsOfALaterEpochGetsAnEpochAboveThem() {
+        ReplicaReport report = new ReplicaReport(topic(), 0, 40, ReplicaNews.REOPENED);
+        long epoch = cluster.state.existingNode(3).epoch();
+        cluster.decide(new ReportReplicas(3, epoch, List.of(report), CoreHarness.nobody()));
+        assertThat(now().leaderEpoch()).isEqualTo(41);
+        assertThat(now().inSyncReplicas()).containsExactly(1, 2, 3);
+    }
+
+    @Test
     void othersLeadAndNothingItHasSaidBeforeCounts() {
         PartitionImage before = now();
         PartitionImage after = damaged(1);

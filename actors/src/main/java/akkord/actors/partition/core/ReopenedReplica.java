@@ -45,8 +45,22 @@ final class ReopenedReplica {
         long counted = durability == Durability.DISK ? before.flushedOffset() : before.logEndOffset();
         // An earlier loss still counts if the controller has not confirmed it.
         losses = log.logEndOffset() < counted || (pending && losses);
+        await(Math.max(epochBefore, before.leaderEpoch()));
+    }
+
+    /**
+     * The log has records of a later epoch than the controller knows, as after its journal was restored from a copy. Followers would
+     * refuse records of a lower epoch behind them, so the replica asks for an epoch above the log's.
+     */
+    void logIsAhead(int lastEpoch) {
+        if (lastEpoch <= epochBefore) return;
+        losses &= pending;
+        await(lastEpoch);
+    }
+
+    private void await(int epoch) {
         pending = true;
-        epochBefore = before.leaderEpoch();
+        epochBefore = epoch;
         awaitsAnswer = false;
         answeredEpoch = NEVER;
         notBeforeMillis = Long.MIN_VALUE;

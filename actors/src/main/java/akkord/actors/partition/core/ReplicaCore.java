@@ -73,6 +73,7 @@ public final class ReplicaCore {
     private final ReopenedReplica reopened;
     private final DamagedReplica damaged;
     private final ReplicaCompaction compaction;
+    private final CopyFlush copyFlush;
 
     private ReplicaState state;
     private @Nullable LeaderState leader;
@@ -111,6 +112,7 @@ public final class ReplicaCore {
         this.reopened = new ReopenedReplica(nodeId, durability, times, rules);
         this.damaged = new DamagedReplica(nodeId, times, rules);
         this.compaction = new ReplicaCompaction(nodeId, rules);
+        this.copyFlush = new CopyFlush(nodeId);
         this.state = ReplicaState.offline(
                 new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, partition + " is not open yet; try again"));
     }
@@ -195,7 +197,8 @@ public final class ReplicaCore {
                 && leader != null
                 && leader.isAnyFetching(state.image().eligibleLeaderReplicas(), nowMillis);
         damaged.report(state, hasSuccessor, nowMillis, effects);
-        follower.follow(state, reopened.takesPart() && damaged.mayFollow(), compaction.own(), nowMillis, effects);
+        boolean mayFollow = reopened.takesPart() && damaged.mayFollow() && !copyFlush.isDue(state, nowMillis);
+        follower.follow(state, mayFollow, compaction.own(), nowMillis, effects);
         reopened.report(state, nowMillis, effects);
         return effects;
     }
@@ -225,6 +228,7 @@ public final class ReplicaCore {
         flushedAtMost = Long.MAX_VALUE;
         schedule.opened(opened.flushedOffset());
         follower.reset();
+        copyFlush.reset();
         compaction.logChanged();
         reopened.opened(state, opened);
         state = state.opened(opened);
@@ -243,6 +247,7 @@ public final class ReplicaCore {
         PartitionImage image = assigned.image();
         if (image.partitionEpoch() < state.partitionEpoch() || image.leaderEpoch() < state.leaderEpoch()) return;
         ReplicaState before = state;
+        if (state.lastEpoch() > image.leaderEpoch()) reopened.logIsAhead(state.lastEpoch());
         reopened.metadataShow(image);
         Role role = image.leader() == nodeId && reopened.takesPart() ? Role.LEADER : Role.FOLLOWER;
         state = state.assigned(role, image, assigned.minInsyncReplicas());
@@ -315,6 +320,7 @@ public final class ReplicaCore {
         if (!follower.awaits(replicated.position())) return;
         if (replicated.logEndOffset() > state.logEndOffset()) schedule.wrote(nowMillis);
         compaction.leaderReported(replicated.compaction());
+        copyFlush.leaderReported(replicated.highWatermark());
         state = follower.replicated(replicated, state, effects);
     }
 
@@ -323,6 +329,7 @@ public final class ReplicaCore {
         long offset = Math.min(Math.min(flushed.offset(), flushedAtMost), state.logEndOffset());
         flushedAtMost = Long.MAX_VALUE;
         state = state.withFlushed(Math.max(state.flushedOffset(), offset));
+        copyFlush.flushed(state, nowMillis);
         advance(effects);
     }
 
@@ -346,6 +353,7 @@ public final class ReplicaCore {
 
     private void onLogCut(LogCut cut) {
         follower.cut();
+        copyFlush.reset();
         compaction.logChanged();
         state = state.cut(cut.logStartOffset(), cut.logEndOffset(), cut.lastEpoch());
         schedule.opened(state.flushedOffset());
@@ -389,11 +397,12 @@ public final class ReplicaCore {
 
     /**
      * Runs one flush at a time; records written meanwhile share the next. With disk durability every write is flushed,
-     * otherwise only as the topic's settings require.
+     * otherwise only as the topic's settings or a move require.
      */
     private void flushIfNeeded(List<ReplicaEffect> effects) {
         if (!mayFlush()) return;
-        if (durability == Durability.PAGE_CACHE && !schedule.isDue(state.logEndOffset(), nowMillis)) return;
+        boolean isDue = schedule.isDue(state.logEndOffset(), nowMillis) || copyFlush.isDue(state, nowMillis);
+        if (durability == Durability.PAGE_CACHE && !isDue) return;
         flushing = true;
         schedule.begun(state.logEndOffset());
         effects.add(new Flush(state.logEndOffset()));

@@ -176,6 +176,41 @@ class FollowingTest {
     }
 
     @Test
+    void aReplicaThatIsBeingAddedFlushesItsCopyBeforeItShowsThatItHasCaughtUp() {
+        CoreFixture added = opened(Durability.PAGE_CACHE, 0, -1, 0);
+        PartitionImage moving =
+                new PartitionImage(2, 5, 1, List.of(1, 2), List.of(2), List.of(), List.of(), List.of(1), List.of(2));
+        added.on(new ReplicaEvent.Assigned(moving, 1));
+        added.on(new ReplicaEvent.Replicated(position(2, 5, 0, -1), 4, 5, 9, 0));
+        assertThat(added.effects).as("far behind").containsExactly(new Follow(position(2, 5, 4, 5)));
+
+        added.on(new ReplicaEvent.Replicated(position(2, 5, 4, 5), 9, 5, 9, 0));
+        assertThat(added.effects).containsExactly(new Flush(9));
+        added.on(new ReplicaEvent.Flushed(9));
+        assertThat(added.effects).containsExactly(new Follow(position(2, 5, 9, 5)));
+
+        added.on(new ReplicaEvent.Replicated(position(2, 5, 9, 5), 12, 5, 12, 0));
+        assertThat(added.effects).as("it can reach a moving end").containsExactly(new Follow(position(2, 5, 12, 5)));
+
+        added.now += CopyFlush.VALID_MILLIS;
+        added.on(new ReplicaEvent.Replicated(position(2, 5, 12, 5), 15, 5, 15, 0));
+        assertThat(added.effects).as("it has not joined in time").containsExactly(new Flush(15));
+    }
+
+    /** As after the journal was restored from a copy. */
+    @Test
+    void aLogOfALaterEpochThanTheControllerKnowsWaitsForAnEpochAboveIt() {
+        CoreFixture ahead = opened(Durability.PAGE_CACHE, 10, 7, 10).leads(3, 1, 2, 3);
+        assertThat(ahead.core.state().leads()).isFalse();
+        assertThat(ahead.effects).contains(new ReplicaEffect.ReportReturn(7, false));
+
+        PartitionImage raised = new PartitionImage(2, 8, 2, List.of(1, 2, 3), List.of(1, 2, 3));
+        ahead.on(new ReplicaEvent.ReturnAnswered(raised));
+        ahead.on(new ReplicaEvent.Assigned(raised, 2));
+        assertThat(ahead.effects).contains(new Follow(position(2, 8, 10, 7)));
+    }
+
+    @Test
     void aFlushThatBeganBeforeACutSaysNothingOfWhatCameAfter() {
         CoreFixture onDisk = opened(Durability.DISK, 10, 3, 6);
         onDisk.on(new ReplicaEvent.LogOpened(0, 10, 4, 3, 4));
