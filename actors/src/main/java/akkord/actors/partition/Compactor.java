@@ -10,6 +10,7 @@ import akkord.persistence.log.file.DiskRate;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.PartitionCommand.ReportBadBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -179,7 +180,7 @@ public final class Compactor implements AutoCloseable {
                                 result.bytesAfter(),
                                 result.bytesBefore());
         } catch (DamagedLogException damage) {
-            leave(log, damage);
+            leave(log, due.handle(), damage);
         } catch (IOException trouble) {
             backOffAfter(log, trouble);
         } catch (RuntimeException unexpected) {
@@ -209,9 +210,12 @@ public final class Compactor implements AutoCloseable {
                 rate);
     }
 
-    /** Stops compacting a damaged log and reports that to operators, since a retry would not help. */
-    private synchronized void leave(LogCompaction log, DamagedLogException damage) {
+    /** Stops compacting a damaged log, since a retry would not help, and has the replica repaired. */
+    private synchronized void leave(LogCompaction log, PartitionHandle handle, DamagedLogException damage) {
         if (log.isClosed() || !damaged.add(log)) return;
+        // The batch's offset is unknown, but compaction reads only stable records.
+        handle.actor()
+                .tell(new ReportBadBatch(handle.view().lastStableOffset() - 1, String.valueOf(damage.getMessage())));
         context.events()
                 .tell(
                         "compaction-stopped",

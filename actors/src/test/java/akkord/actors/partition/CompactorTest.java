@@ -132,7 +132,7 @@ class CompactorTest {
     }
 
     @Test
-    void aDamagedLogIsToldOnceAndServesOn() throws IOException {
+    void aDamagedLogIsReportedForRepairAndServesOn() throws IOException {
         write(new TreeMap<>());
         try (Stream<Path> files = Files.list(data.resolve("log/orders-0"));
                 FileChannel oldest = FileChannel.open(
@@ -147,6 +147,8 @@ class CompactorTest {
             assertThat(compactor).isNotNull();
             node.awaitThat(
                     () -> assertThat(node.events.ofKind("compaction-stopped")).hasSize(1));
+            node.awaitThat(
+                    () -> assertThat(node.events.ofKind("replica-damaged")).hasSize(1));
             appended(node.append(record("k", "after"), Acks.ALL));
         }
         assertThat(node.events.ofKind("compaction-stopped").get(0).message()).contains("orders-0", "00000.log");

@@ -107,6 +107,28 @@ class DamagedReplicaTest {
         assertThat(folder.resolve("node-1/log")).isDirectoryNotContaining("glob:**-damaged");
     }
 
+    /** No checksum covers the epoch, which is in bytes 12 to 15 of a batch. */
+    @Test
+    void aFlippedLeaderEpochStopsNoFollowerAndIsRepaired() throws Exception {
+        flipABit(1, 15);
+        cluster.start(3);
+        awaitTold(1, "its leader epoch is 17 instead of 1");
+        cluster.awaitView(2, view -> view.role() == Role.LEADER);
+        awaitWhole(2);
+        awaitTold(1, "orders-0 on node 1 is whole again");
+    }
+
+    @Test
+    void aFollowerGetsTheRightEpochFromTheOnlyReplica() throws Exception {
+        byte[] intact = cluster.bytes(2);
+        cluster.stop(2);
+        cluster.lead(1, List.of(1), List.of(1, 3));
+        flipABit(1, 15);
+        cluster.start(3);
+        cluster.awaitView(3, view -> view.logEndOffset() == RECORDS);
+        assertThat(cluster.bytes(3)).isEqualTo(intact);
+    }
+
     @Test
     void aFollowerIsCopiedAnewWhileItsLeaderLeadsOn() throws Exception {
         cluster.start(3);

@@ -188,7 +188,7 @@ final class Scrubber implements AutoCloseable {
                     return file.read(target, position);
                 };
                 Fault fault = new BatchScan(source, with.buffer(), state.readableBytes(index), state.logStartOffset())
-                        .run(segment.baseOffset(), state.endOffset(index));
+                        .run(segment.baseOffset(), state.endOffset(index), log.reader()::epochAt);
                 if (fault == null || isUntouchedSince(state, log)) return fault;
             } catch (InterruptedIOException stopped) {
                 throw stopped;

@@ -59,7 +59,7 @@ class ScrubberTest {
         List<Path> segments = f.files(".log");
         for (Path segment : List.of(segments.get(0), segments.get(1), segments.get(segments.size() - 1))) {
             long size = Files.size(segment);
-            for (long position : new long[] {17, 25, 80, size / 2, size - 1}) {
+            for (long position : new long[] {12, 15, 17, 25, 80, size / 2, size - 1}) {
                 flip(segment, position);
                 scrub();
                 DamagedLogException damaged = found.poll(30, TimeUnit.SECONDS);

@@ -50,6 +50,9 @@ public sealed interface FollowerAgreement {
         if (leaders.leaderEpoch() < 0) return new OutOfRange();
         boolean agrees = leaders.leaderEpoch() == lastFetchedEpoch && leaders.endOffset() >= fetchOffset;
         if (!agrees) return new Diverging(leaders);
+        // If the epoch begins only after the follower's last record, that record was copied with a damaged epoch.
+        EpochEnd before = epochs.apply(lastFetchedEpoch - 1);
+        if (before.leaderEpoch() >= 0 && before.endOffset() >= fetchOffset && inRange) return new Diverging(before);
         return inRange ? Agreed.AGREED : new OutOfRange();
     }
 }

@@ -33,6 +33,12 @@ class FollowerAgreementTest {
     }
 
     @Test
+    void aFollowerThatCopiedABatchWithTooHighAnEpochIsCutToTheEpochBefore() {
+        assertThat(check(25, 4)).isEqualTo(new Diverging(new EpochEnd(1, 30)));
+        assertThat(check(31, 4)).isEqualTo(Agreed.AGREED);
+    }
+
+    @Test
     void whoSharesNothingStartsAgain() {
         assertThat(check(40, 0)).isInstanceOf(OutOfRange.class);
         assertThat(check(10, 1)).as("dropped by the leader since").isInstanceOf(OutOfRange.class);

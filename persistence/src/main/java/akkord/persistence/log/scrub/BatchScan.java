@@ -3,6 +3,7 @@ package akkord.persistence.log.scrub;
 import akkord.protocol.batch.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.LongToIntFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +51,12 @@ public final class BatchScan {
         buffer.limit(0);
     }
 
-    /** Scans from the start of the file to the end position, and returns the first fault or null. */
-    public @Nullable Fault run(long baseOffset, long endOffset) throws IOException {
+    /**
+     * Scans from the start of the file to the end position, and returns the first fault or null.
+     *
+     * @param epochAt the leader epoch of an offset by the log's checkpoint, or -1; no checksum covers the epoch in a batch
+     */
+    public @Nullable Fault run(long baseOffset, long endOffset, LongToIntFunction epochAt) throws IOException {
         long expected = baseOffset;
         for (long position = 0; position < endPosition; ) {
             int at = load(position, RecordBatch.HEADER_BYTES);
@@ -69,6 +74,11 @@ public final class BatchScan {
                         expected,
                         "a record batch with offsets " + RecordBatch.baseOffset(buffer, at) + " to " + last + " where "
                                 + expected + " to " + (endOffset - 1) + " belong");
+            int stored = RecordBatch.partitionLeaderEpoch(buffer, at);
+            int epoch = last >= startOffset ? epochAt.applyAsInt(last) : -1;
+            if (epoch >= 0 && stored != epoch)
+                return fault(
+                        position, expected, "a record batch has the leader epoch " + stored + " instead of " + epoch);
             if (last >= startOffset && !isChecksumValid(position, size, RecordBatch.crc(buffer, at)))
                 return fault(
                         position, expected, "the checksum of the record batch with offset " + expected + " is wrong");

@@ -3,7 +3,7 @@ package akkord.protocol.door.kafka.follower;
 import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.BatchFault;
 import akkord.protocol.batch.RecordBatch;
-import akkord.protocol.partition.DamagedLogException;
+import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
 import akkord.protocol.partition.PartitionCommand.ReportBadBatch;
 import java.io.IOException;
@@ -11,32 +11,44 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks records that a follower requests a second time. Followers reject batches with a wrong checksum, so the leader
- * checks whether its own copy is corrupt; it does not otherwise verify what it sends. Other reasons for rejection may
- * apply to every replica, so copying from another would not help.
+ * The check of records that a follower requests a second time. Followers reject batches with a wrong checksum or leader epoch, so
+ * the leader checks whether its own copy is corrupt; it does not otherwise verify what it sends.
+ *
+ * @param damage the first corrupt batch, or null
+ * @param corrected the batches to send instead, if one had a wrong leader epoch. No checksum covers that field, but the log's epoch
+ *     checkpoint has the right value
  */
-final class RefusedRecords {
+record RefusedRecords(
+        @Nullable ReportBadBatch damage, @Nullable ByteBuffer corrected) {
 
-    private RefusedRecords() {}
+    static final RefusedRecords INTACT = new RefusedRecords(null, null);
 
-    /**
-     * The first corrupt batch, or null.
-     *
-     * @param wanted the fetch offset; the first batch may begin below it, with deleted records
-     */
-    static @Nullable ReportBadBatch damage(LogSlice slice, long wanted) throws IOException {
+    /** @param wanted the fetch offset; the first batch may begin below it, with deleted records */
+    static RefusedRecords check(LogSlice slice, long wanted, LogReader log) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(slice.length());
         slice.copyTo(bytes);
         bytes.flip();
-        long offset = slice.firstBatchOffset();
+        RefusedRecords result = INTACT;
+        long offset = Math.max(slice.firstBatchOffset(), wanted);
         for (int at = 0; at < bytes.limit(); at += RecordBatch.sizeInBytes(bytes, at)) {
             BatchFault fault = BatchCheck.fault(bytes, at, bytes.limit());
-            if (fault != null) {
-                DamagedLogException damaged = slice.damaged(at, "a follower cannot take this batch: " + fault);
-                return new ReportBadBatch(Math.max(offset, wanted), String.valueOf(damaged.getMessage()));
+            if (fault != null) return new RefusedRecords(report(slice, at, offset, fault.toString()), null);
+            long lastOffset = RecordBatch.lastOffset(bytes, at);
+            int stored = RecordBatch.partitionLeaderEpoch(bytes, at);
+            int epoch = log.epochAt(lastOffset);
+            if (epoch >= 0 && stored != epoch) {
+                RecordBatch.setPartitionLeaderEpoch(bytes, at, epoch);
+                String what = "its leader epoch is " + stored + " instead of " + epoch;
+                if (result.damage() == null) result = new RefusedRecords(report(slice, at, offset, what), bytes);
             }
-            offset = RecordBatch.lastOffset(bytes, at) + 1;
+            offset = lastOffset + 1;
         }
-        return null;
+        return result;
+    }
+
+    private static ReportBadBatch report(LogSlice slice, int at, long offset, String what) {
+        String message =
+                slice.damaged(at, "a follower cannot take this batch: " + what).getMessage();
+        return new ReportBadBatch(offset, String.valueOf(message));
     }
 }

@@ -21,6 +21,7 @@ import akkord.protocol.partition.PartitionView;
 import akkord.protocol.partition.PendingFetch;
 import akkord.protocol.partition.TierStatus;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -322,12 +323,14 @@ final class ReplicaFetchRound {
         PartitionView view = leader.view();
         if (slice.isCutShort()) urgent = true;
         if (slice.length() > 0) {
-            if (target.isRefetching()) lookForDamage(slice, target.wanted().fetchOffset(), leader);
-            data.setRecords(new SliceRecords(slice));
+            ByteBuffer corrected =
+                    target.isRefetching() ? lookForDamage(slice, target.wanted().fetchOffset(), leader) : null;
+            data.setRecords(corrected == null ? new SliceRecords(slice) : MemoryRecords.readableRecords(corrected));
             bytes += slice.length();
             leader.partition().traffic().add(TopicTraffic.Count.REPLICATION_BYTES_OUT, slice.length());
             session.uncommitted().add(target);
             if (terms.bytesMin() > 1) read.add(leader);
+            if (corrected != null) slice.close();
             return;
         }
         slice.close();
@@ -341,13 +344,21 @@ final class ReplicaFetchRound {
     /**
      * Reports a corrupt batch to the partition. The slice is sent anyway; the next leader gives the follower an intact
      * copy.
+     *
+     * @return the batches with corrected leader epochs; null if the slice is to be sent as it is
      */
-    private static void lookForDamage(LogSlice slice, long wanted, Leaders.Found.Leader leader) {
+    private static @Nullable ByteBuffer lookForDamage(LogSlice slice, long wanted, Leaders.Found.Leader leader) {
         try {
-            ReportBadBatch damaged = RefusedRecords.damage(slice, wanted);
+            RefusedRecords checked =
+                    RefusedRecords.check(slice, wanted, leader.log().local());
+            // A former leader may have truncated its epochs since the read.
+            if (!stillLeads(leader)) return null;
+            ReportBadBatch damaged = checked.damage();
             if (damaged != null) leader.partition().actor().tell(damaged);
+            return checked.corrected();
         } catch (IOException unreadable) {
             LOG.warn("{} cannot be read", leader.view().partition(), unreadable);
+            return null;
         }
     }
 
