@@ -7,6 +7,7 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.SkippedBatches;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.offsets.Span;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Reads the delay headers of records with an ordinary fetch. */
+/** Reads the delay headers of records with an ordinary fetch. Records that the node cannot decode count as not delayed. */
 public record DelayScan(MetadataCache metadata, Fetch fetch) implements DelayedRecords {
 
     @Override
@@ -28,6 +29,7 @@ public record DelayScan(MetadataCache metadata, Fetch fetch) implements DelayedR
         // a delay on an aborted record does no harm: the record is skipped when it is due
         FetchRequest request = FetchRequest.newBuilder()
                 .setUncommitted(true)
+                .setSkip(SkippedBatches.SKIPPED_BATCHES_UNDECODABLE)
                 .addPartitions(PartitionFetch.newBuilder()
                         .setTopic(topic)
                         .setPartition(partition.partition())

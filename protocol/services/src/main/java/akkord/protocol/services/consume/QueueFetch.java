@@ -7,6 +7,7 @@ import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.Latest;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.SkippedBatches;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareReply.AcquiredRange;
@@ -92,6 +93,7 @@ final class QueueFetch {
         long span = ranges.get(ranges.size() - 1).lastOffset() - offset + 1;
         FetchRequest.Builder request = FetchRequest.newBuilder()
                 .setMaxBytes((int) Math.min(maxBytes, partition.bytes(span)))
+                .setSkip(SkippedBatches.SKIPPED_BATCHES_MALFORMED)
                 .addPartitions(of(partition.name, at(offset)));
         return ask(request).thenApply(QueueFetch::only);
     }

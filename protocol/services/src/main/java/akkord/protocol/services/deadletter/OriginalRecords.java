@@ -10,6 +10,7 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Latest;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.SkippedBatches;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.share.DeadLetter;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -20,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads the original records for one dead-letter copy from the partition's leader. If retention or compaction has
- * removed a record, its letter is written without it.
+ * Reads the original records for one dead-letter copy from the partition's leader. If retention, compaction or an
+ * unclean election has removed a record, or it cannot be decoded, its letter is written without it.
  */
 final class OriginalRecords {
 
@@ -39,6 +40,7 @@ final class OriginalRecords {
     private int at;
     private long offset;
     private long logStart;
+    private long logEnd;
     private long count;
     private long bytes;
 
@@ -63,6 +65,7 @@ final class OriginalRecords {
         OriginalRecords originals = new OriginalRecords(fetch, source, letters, bytesMax);
         return originals.ask(LATEST, 1).thenCompose(end -> {
             originals.logStart = end.getLogStartOffset();
+            originals.logEnd = end.getHighWatermark();
             return originals.readOn();
         });
     }
@@ -74,6 +77,7 @@ final class OriginalRecords {
                 at++;
                 if (at < letters.size()) offset = letters.get(at).first();
             } else if (offset < logStart) goTo(Math.min(letter.last() + 1, logStart));
+            else if (offset >= logEnd) goTo(letter.last() + 1);
             else
                 return ask(Start.newBuilder().setOffset(offset).build(), bytesAsked(letter))
                         .thenCompose(read -> {
@@ -134,8 +138,10 @@ final class OriginalRecords {
         FetchRequest request = FetchRequest.newBuilder()
                 .setMaxBytes(most)
                 .setUntilEnd(true)
+                .setExactEnd(true)
                 // The record was delivered, so read it whatever its transaction's outcome.
                 .setUncommitted(true)
+                .setSkip(SkippedBatches.SKIPPED_BATCHES_UNDECODABLE)
                 .addPartitions(PartitionFetch.newBuilder()
                         .setTopic(source.topic())
                         .setPartition(source.partition())

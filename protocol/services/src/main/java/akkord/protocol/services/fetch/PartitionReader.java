@@ -33,9 +33,13 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads records of one partition out of its log, in the caller's thread: call it where blocking is allowed. */
 final class PartitionReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
 
     /** The most bytes that one read skips without finding a record for its reader, and the size of each step. */
     private static final int PASSED_BYTES_MAX = 8 << 20;
@@ -213,7 +217,7 @@ final class PartitionReader {
                 ? new AbortedBatches(log, Math.min(below, slice.endOffset()))::has
                 : BatchReader.Filter.NONE;
         RecordForm.Selection stored = from.form().select(batches.flip(), filter, FetchBytes.recordsMax(bytesMax));
-        if (stored == null) return decode(slice, batches, from.offset(), below, records, bytesMax, filter, reserve);
+        if (stored == null) return decode(slice, batches, from, below, records, bytesMax, filter, reserve);
         if (!stored.bytes().isEmpty())
             records.setBatches(
                     StoredBatches.newBuilder().setBytes(stored.bytes()).setFirstOffset(from.offset()));
@@ -231,7 +235,7 @@ final class PartitionReader {
     private DecodedRecords decode(
             LogSlice slice,
             ByteBuffer batches,
-            long offset,
+            FetchPosition from,
             long below,
             PartitionRecords.Builder records,
             int bytesMax,
@@ -243,6 +247,7 @@ final class PartitionReader {
         long answerMax = 2L * Math.max(1, bytesMax);
         int recordsLeft = FetchBytes.recordsMax(bytesMax);
         int bytes = 0;
+        long offset = from.offset();
         long next = offset;
         try (permit) {
             while (reader.next()) {
@@ -260,13 +265,19 @@ final class PartitionReader {
             if (!reader.isAsWritten())
                 throw slice.damaged(reader.batchStart(), String.valueOf(damaged.getMessage()))
                         .onlyInBatchUpTo(RecordBatch.lastOffset(batches, reader.batchStart()));
-            if (bytes == 0) throw unreadable(next, reader, damaged);
-            return new DecodedRecords(bytes, next);
+            if (bytes > 0) return new DecodedRecords(bytes, next);
+            if (!from.form().skipsMalformed()) throw unreadable(next, reader, damaged);
+            LOG.warn(
+                    "a reader of {} skips the rest of the malformed batch before offset {}: {}",
+                    from.partition(),
+                    reader.nextOffset(),
+                    damaged.getMessage());
         } catch (BatchTooLargeException tooLarge) {
             if (bytes > 0) return new DecodedRecords(bytes, next);
-            throw new RefusedException(
-                    ErrorCode.RECORD_LIST_TOO_LARGE,
-                    records.getTopic() + "-" + records.getPartition() + ": " + tooLarge.getMessage());
+            if (!from.form().skipsTooLarge())
+                throw new RefusedException(
+                        ErrorCode.RECORD_LIST_TOO_LARGE,
+                        records.getTopic() + "-" + records.getPartition() + ": " + tooLarge.getMessage());
         }
         return new DecodedRecords(bytes, Math.max(offset, Math.min(below, reader.nextOffset())));
     }

@@ -5,6 +5,7 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.grpc.v1.Compression;
 import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.SkippedBatches;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
@@ -16,14 +17,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param codecs a bit for each codec whose batches are returned as they are stored; 0 if all records are decoded
  */
-record RecordForm(int codecs) {
+record RecordForm(int codecs, SkippedBatches skipped) {
 
     static RecordForm of(FetchRequest request) {
         int codecs = 0;
         // The enum's numbers are those of a batch's attributes.
         for (Compression codec : request.getBatchCodecsList())
             if (codec != Compression.UNRECOGNIZED) codecs |= 1 << codec.getNumber();
-        return new RecordForm(codecs);
+        return new RecordForm(codecs, request.getSkip());
+    }
+
+    boolean skipsMalformed() {
+        return skipped == SkippedBatches.SKIPPED_BATCHES_MALFORMED || skipsTooLarge();
+    }
+
+    boolean skipsTooLarge() {
+        return skipped == SkippedBatches.SKIPPED_BATCHES_UNDECODABLE;
     }
 
     /** @param bytes the batches that have records for the reader @param nextOffset the offset after those and the skipped ones */

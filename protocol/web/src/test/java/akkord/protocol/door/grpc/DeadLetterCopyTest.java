@@ -179,6 +179,26 @@ class DeadLetterCopyTest extends DoorCalls {
         assertThat(records).extracting(FetchedRecord::hasValue).containsExactly(false, false, true);
     }
 
+    /** An unclean election can leave letters whose offsets are beyond the log's end. */
+    @Test
+    void aRecordThatIsMalformedOrBeyondTheEndHoldsUpNoLetter() throws Exception {
+        create("cut", 1);
+        create("dlq.cut", 1, ENABLE, "true");
+        for (int i = 0; i < 3; i++) produce(one("cut", "v" + i));
+        door.node.partition("cut", 0).claimCodec(1, 1);
+        group("survivors", "dlq.cut", true);
+        assertThat(copy(
+                        "survivors",
+                        "cut",
+                        0,
+                        new DeadLetter(1, 4, 1, Cause.REJECTED),
+                        new DeadLetter(0, 0, 1, Cause.REJECTED)))
+                .isEqualTo(new Copied(5, null));
+        assertThat(all("dlq.cut", 0))
+                .extracting(FetchedRecord::hasValue)
+                .containsExactly(false, true, false, false, true);
+    }
+
     @Test
     void ofATopicThatIsDeletedOnlyTheIdIsKnown() throws Exception {
         create("dlq.gone", 2, ENABLE, "true");
@@ -291,13 +311,17 @@ class DeadLetterCopyTest extends DoorCalls {
         target.refuseAppends = new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, "too few replicas");
         assertThat(copy("waiting", "busy", 0, letter).why().message()).contains("too few replicas");
         target.refuseAppends = null;
-        door.node.partition("busy", 0).knowCommittedUpTo(0);
-        assertThat(copy("waiting", "busy", 0, letter).why().message())
-                .contains("offset 0 of busy-0 cannot be read now");
+        MemoryPartition source = door.node.partition("busy", 0);
+        source.goOffline(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "the disk is gone"));
+        assertThat(copy("waiting", "busy", 0, letter).why().message()).contains("the disk is gone");
         assertThat(all("dlq.busy", 0)).isEmpty();
-        door.node.partition("busy", 0).knowCommittedUpTo(1);
+        source.knowCommittedUpTo(1);
+        source.elect(0);
         assertThat(copy("waiting", "busy", 0, letter)).isEqualTo(new Copied(1, null));
-        assertThat(all("dlq.busy", 0)).hasSize(1);
+        assertThat(all("dlq.busy", 0))
+                .as("a new leader's low high watermark is not taken for the end")
+                .extracting(FetchedRecord::hasValue)
+                .containsExactly(true);
     }
 
     @Test

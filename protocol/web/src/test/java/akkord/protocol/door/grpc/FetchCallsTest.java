@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.grpc.v1.Compression;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
@@ -13,6 +14,7 @@ import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.services.node.NodeServices;
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import org.junit.jupiter.api.Test;
@@ -193,6 +195,18 @@ class FetchCallsTest extends DoorCalls {
         assertThat(fetch(from("garbled", 0, offset(2))).getPartitions(0).getRecordsCount())
                 .isEqualTo(1);
         assertThat(partition.damage).isEmpty();
+    }
+
+    @Test
+    void theScanForDelayedRecordsPassesAMalformedBatch() throws Exception {
+        for (int i = 0; i < 3; i++) produce(one("passed", "v" + i));
+        door.node.partition("passed", 0).claimCodec(1, 1);
+        TopicIdPartition partition = new TopicIdPartition(
+                door.node.image().topic("passed").orElseThrow().id(), 0);
+        var scan = new NodeServices(door.system, door.node.context())
+                .delayedRecords()
+                .scan(partition, 1, 10);
+        assertThat(scan.toCompletableFuture().get().end()).isEqualTo(3);
     }
 
     @Test
