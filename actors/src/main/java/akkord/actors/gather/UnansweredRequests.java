@@ -26,10 +26,15 @@ public final class UnansweredRequests<C> {
 
     /** Tracks {@code command} until the returned callback sends its reply. */
     public <R> Consumer<R> until(C command, ActorRef<R> replyTo) {
+        return until(command, (Consumer<R>) replyTo::tell);
+    }
+
+    /** Tracks {@code command} until the returned callback passes its reply to {@code send}. */
+    public <R> Consumer<R> until(C command, Consumer<R> send) {
         commands.add(command);
         return reply -> {
             commands.remove(command);
-            replyTo.tell(reply);
+            send.accept(reply);
         };
     }
 

@@ -12,12 +12,14 @@ sealed interface DirectoryEvent extends GroupPersisted {
      *
      * @param sweepAtMillis the latest time for its next sweep; Long.MAX_VALUE for never
      * @param type null in events from before there were types other than classic
+     * @param hasMembers false in events of 0.3.0 and earlier
      */
     record Listed(
             String group,
             String protocolType,
             long sweepAtMillis,
-            @Nullable GroupType type) implements DirectoryEvent {}
+            @Nullable GroupType type,
+            boolean hasMembers) implements DirectoryEvent {}
 
     record Unlisted(String group) implements DirectoryEvent {}
 }

@@ -1,5 +1,6 @@
 package akkord.actors.group;
 
+import akka.actor.typed.ActorRef;
 import akkord.actors.gather.UnansweredRequests;
 import akkord.actors.group.core.GroupCore;
 import akkord.actors.group.core.GroupEffect;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Dispatches each command to the core. The table is static because there may be many groups. */
 final class GroupCommands {
@@ -46,10 +48,12 @@ final class GroupCommands {
         row(GroupCommand.ConsumerHeartbeat.class, GroupCommands::onConsumerHeartbeat);
         row(
                 GroupCommand.DescribeConsumers.class,
-                (group, describe) -> group.add(group.core.describeConsumers(describe.replyTo()::tell)));
+                (group, describe) -> group.add(group.core.describeConsumers(group.to(describe.replyTo()))));
         row(GroupCommand.FetchOffsets.class, GroupCommands::onFetch);
         row(GroupCommand.DeleteOffsets.class, GroupCommands::onDeleteOffsets);
-        row(GroupCommand.Describe.class, (group, describe) -> group.add(group.core.describe(describe.replyTo()::tell)));
+        row(
+                GroupCommand.Describe.class,
+                (group, describe) -> group.add(group.core.describe(group.to(describe.replyTo()))));
         row(GroupCommand.Delete.class, GroupCommands::onDelete);
         row(GroupCommand.Locate.class, GroupCommands::onLocate);
         row(
@@ -60,16 +64,17 @@ final class GroupCommands {
         row(GroupCommand.ShareHeartbeat.class, GroupCommands::onShareHeartbeat);
         row(
                 GroupCommand.DescribeSharers.class,
-                (group, describe) -> group.add(group.core.describeSharers(describe.replyTo()::tell)));
+                (group, describe) -> group.add(group.core.describeSharers(group.to(describe.replyTo()))));
         row(
                 GroupCommand.DescribeShares.class,
-                (group, describe) -> group.add(group.core.describeShares(describe.only(), describe.replyTo()::tell)));
+                (group, describe) ->
+                        group.add(group.core.describeShares(describe.only(), group.to(describe.replyTo()))));
         row(GroupCommand.KeepShares.class, GroupCommands::onKeepShares);
         row(GroupCommand.DropShares.class, GroupCommands::onDropShares);
         row(GroupCommand.StreamsBeat.class, GroupCommands::onStreamsBeat);
         row(
                 GroupCommand.DescribeStreams.class,
-                (group, describe) -> group.add(group.core.describeStreams(describe.replyTo()::tell)));
+                (group, describe) -> group.add(group.core.describeStreams(group.to(describe.replyTo()))));
         row(GroupCommand.TopicsMade.class, (group, made) -> group.core.topicsMade(made.refused()));
     }
 
@@ -114,23 +119,23 @@ final class GroupCommands {
     }
 
     private void onJoin(GroupCommand.Join join) {
-        add(core.join(join.request(), unanswered.until(join, join.replyTo()), asked()));
+        add(core.join(join.request(), unanswered.until(join, to(join.replyTo())), asked()));
     }
 
     private void onSync(GroupCommand.Sync sync) {
-        add(core.sync(sync.request(), unanswered.until(sync, sync.replyTo()), asked()));
+        add(core.sync(sync.request(), unanswered.until(sync, to(sync.replyTo())), asked()));
     }
 
     private void onHeartbeat(GroupCommand.Heartbeat beat) {
-        add(core.heartbeat(beat.request(), unanswered.until(beat, beat.replyTo()), asked()));
+        add(core.heartbeat(beat.request(), unanswered.until(beat, to(beat.replyTo())), asked()));
     }
 
     private void onLeave(GroupCommand.Leave leave) {
-        add(core.leave(leave.request(), unanswered.until(leave, leave.replyTo()), asked()));
+        add(core.leave(leave.request(), unanswered.until(leave, to(leave.replyTo())), asked()));
     }
 
     private void onCommit(GroupCommand.CommitOffsets commit) {
-        add(core.commit(commit.request(), unanswered.until(commit, commit.replyTo()), asked()));
+        add(core.commit(commit.request(), unanswered.until(commit, to(commit.replyTo())), asked()));
     }
 
     private void onCommitInTransaction(GroupCommand.CommitInTransaction commit) {
@@ -140,31 +145,31 @@ final class GroupCommands {
                 commit.producer(),
                 commit.producerId(),
                 commit.epoch(),
-                unanswered.until(commit, commit.replyTo()))));
+                unanswered.until(commit, to(commit.replyTo())))));
     }
 
     private void onConsumerHeartbeat(GroupCommand.ConsumerHeartbeat beat) {
-        add(core.consumerHeartbeat(beat.request(), unanswered.until(beat, beat.replyTo()), asked()));
+        add(core.consumerHeartbeat(beat.request(), unanswered.until(beat, to(beat.replyTo())), asked()));
     }
 
     private void onShareHeartbeat(GroupCommand.ShareHeartbeat beat) {
-        add(core.shareHeartbeat(beat.request(), unanswered.until(beat, beat.replyTo()), asked()));
+        add(core.shareHeartbeat(beat.request(), unanswered.until(beat, to(beat.replyTo())), asked()));
     }
 
     private void onStreamsBeat(GroupCommand.StreamsBeat beat) {
-        add(core.streamsHeartbeat(beat.request(), unanswered.until(beat, beat.replyTo()), asked()));
+        add(core.streamsHeartbeat(beat.request(), unanswered.until(beat, to(beat.replyTo())), asked()));
     }
 
     private void onFetch(GroupCommand.FetchOffsets fetch) {
-        add(core.fetch(fetch.request(), unanswered.until(fetch, fetch.replyTo()), asked()));
+        add(core.fetch(fetch.request(), unanswered.until(fetch, to(fetch.replyTo())), asked()));
     }
 
     private void onDeleteOffsets(GroupCommand.DeleteOffsets delete) {
-        add(core.deleteOffsets(delete.request(), unanswered.until(delete, delete.replyTo())));
+        add(core.deleteOffsets(delete.request(), unanswered.until(delete, to(delete.replyTo()))));
     }
 
     private void onDelete(GroupCommand.Delete delete) {
-        add(core.delete(delete.ifRevision(), unanswered.until(delete, delete.replyTo()), asked()));
+        add(core.delete(delete.ifRevision(), unanswered.until(delete, to(delete.replyTo())), asked()));
     }
 
     private void onLocate(GroupCommand.Locate locate) {
@@ -178,11 +183,15 @@ final class GroupCommands {
     }
 
     private void onKeepShares(GroupCommand.KeepShares keep) {
-        add(core.keepShares(keep.request(), unanswered.until(keep, keep.replyTo())));
+        add(core.keepShares(keep.request(), unanswered.until(keep, to(keep.replyTo()))));
     }
 
     private void onDropShares(GroupCommand.DropShares drop) {
-        add(core.dropShares(drop.request(), unanswered.until(drop, drop.replyTo())));
+        add(core.dropShares(drop.request(), unanswered.until(drop, to(drop.replyTo()))));
+    }
+
+    private <R> Consumer<R> to(ActorRef<R> replyTo) {
+        return reply -> context.replies().accept(replyTo.unsafeUpcast(), reply);
     }
 
     private void add(List<GroupEffect> effects) {

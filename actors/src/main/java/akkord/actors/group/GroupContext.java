@@ -1,5 +1,6 @@
 package akkord.actors.group;
 
+import akka.actor.typed.ActorRef;
 import akkord.actors.group.core.GroupLimits;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.event.ClusterEvents;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param wakings counts the activations of this node's groups
  * @param transactions verifies transactional offset commits
  * @param topics creates the internal topics of Kafka Streams applications
+ * @param replies sends a reply, which may exceed a frame between nodes
  */
 public record GroupContext(
         int nodeId,
@@ -37,9 +39,10 @@ public record GroupContext(
         GroupConfigs configs,
         WakeCounts wakings,
         Supplier<TransactionAccess> transactions,
-        TopicMaker topics) {
+        TopicMaker topics,
+        BiConsumer<ActorRef<Object>, Object> replies) {
 
-    /** A context that creates no topics for Kafka Streams. */
+    /** A context that creates no topics for Kafka Streams, and sends every reply in one message. */
     public GroupContext(
             int nodeId,
             GroupLimits limits,
@@ -64,6 +67,7 @@ public record GroupContext(
                 configs,
                 wakings,
                 transactions,
-                TopicMaker.NONE);
+                TopicMaker.NONE,
+                ActorRef::tell);
     }
 }

@@ -28,8 +28,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Lists a subset of all groups, chosen by name. The names are persisted. A group's phase is the one that it last
- * announced, and empty until its first announcement. Wakes passivated groups whose offsets are due to expire.
+ * Lists a subset of all groups, chosen by name. The names are persisted, and whether a group has members. A group's
+ * phase is the one that it last announced. Wakes passivated groups whose offsets are due to expire.
  *
  * <p>Thousands of groups may be created within seconds, so announcements that arrive during a write share the next one.
  */
@@ -91,6 +91,12 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
         return ((DirectoryState) snapshot).copy();
     }
 
+    /** A swept group announces its phase, which the directory has lost. */
+    @Override
+    public void recovered(DirectoryState state) {
+        state.all().stream().filter(Listed::hasMembers).forEach(listed -> sweep.accept(listed.group()));
+    }
+
     @Override
     public DecidedWrite<DirectoryEvent> decide(DirectoryState state, List<?> messages) {
         Changes changes = new Changes(state);
@@ -113,7 +119,12 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
             changes.unlist(listing.group());
         } else {
             phases.put(listing.group(), listing.phase());
-            changes.list(new Listed(listing.group(), listing.protocolType(), announce.sweepAtMillis(), listing.type()));
+            changes.list(new Listed(
+                    listing.group(),
+                    listing.protocolType(),
+                    announce.sweepAtMillis(),
+                    listing.type(),
+                    listing.phase() != GroupPhase.EMPTY));
         }
         changes.afterwards(() -> announce.replyTo().tell(new Announced(listing)));
     }
@@ -123,7 +134,7 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
                 .map(listed -> new GroupListing(
                         listed.group(),
                         listed.protocolType(),
-                        phases.getOrDefault(listed.group(), GroupPhase.EMPTY),
+                        phases.getOrDefault(listed.group(), listed.hasMembers() ? GroupPhase.STABLE : GroupPhase.EMPTY),
                         Objects.requireNonNullElse(listed.type(), GroupType.CLASSIC)))
                 .toList();
         String after = list.after();

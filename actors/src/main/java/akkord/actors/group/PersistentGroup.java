@@ -20,6 +20,7 @@ import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionReply.Joined;
 import akkord.protocol.transaction.TransactionRequest.AddGroup;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     private static final long SLOW_WRITE_MILLIS = 1_000;
     /** The minimum interval for repeating an unconfirmed announcement, so that it is not resent after each write. */
     private static final long ANNOUNCE_AGAIN_MILLIS = 1_000;
+
+    /** How long replies wait for the directory to list a new group or to drop a deleted one. */
+    private static final long LISTING_MILLIS_MAX = 2_000;
 
     private final Self self;
     private final GroupContext context;
@@ -60,6 +64,14 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     private @Nullable GroupListing unconfirmed;
 
     private long unconfirmedSinceMillis;
+
+    /** Whether lists are taken to show the group. */
+    private boolean isListed;
+
+    /** Replies that wait until lists agree with them on whether the group exists. Their events are persisted. */
+    private final List<GroupEffect.Answer<?>> held = new ArrayList<>(0);
+
+    private long heldUntilMillis = Long.MAX_VALUE;
 
     /** @param passivate asks the shard to send {@link GroupCommand.Stop} to the group */
     PersistentGroup(Self self, GroupContext context, String group, Runnable passivate) {
@@ -106,9 +118,10 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         boolean deadline = false;
         boolean idleCheck = false;
         boolean confirmed = false;
+        if (now() >= heldUntilMillis) listedAs(core.listing());
         for (Object each : messages) {
             if (each instanceof GroupCommand command) commands.take(command);
-            else if (each instanceof Announced answer) announced = answer.listing();
+            else if (each instanceof Announced answer) onAnnounced(answer.listing());
             else if (each instanceof CommitVerified verified)
                 pending.add(core.verified(verified.commit(), verified.answer(), now()));
             deadline |= each == Reminder.DEADLINE;
@@ -120,6 +133,30 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         if (deadline) onDeadline();
         if (idleCheck || (confirmed && awakeForMillis() <= 0)) onIdleCheck();
         return write(needsCurrentState);
+    }
+
+    private void onAnnounced(GroupListing listing) {
+        announced = listing;
+        listedAs(listing);
+    }
+
+    /** Sends the held replies if {@code listing} is the one that they wait for. */
+    private void listedAs(GroupListing listing) {
+        boolean wasListed = isListed;
+        isListed = listing.phase() != GroupPhase.DEAD;
+        if (isListed != wasListed) giveHeld();
+    }
+
+    private void giveHeld() {
+        held.forEach(GroupEffect.Answer::give);
+        held.clear();
+        heldUntilMillis = Long.MAX_VALUE;
+    }
+
+    private void giveOrHold(GroupEffect.Answer<?> answer) {
+        held.add(answer);
+        if (isListed != isGone()) giveHeld();
+        else heldUntilMillis = Math.min(heldUntilMillis, now() + LISTING_MILLIS_MAX);
     }
 
     /** Forces a new announcement, which gives the directory the next sweep time. */
@@ -178,7 +215,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
 
     private void give(List<GroupEffect> effects) {
         for (GroupEffect effect : effects) {
-            if (effect instanceof GroupEffect.Answer<?> answer) answer.give();
+            if (effect instanceof GroupEffect.Answer<?> answer) giveOrHold(answer);
             else if (effect instanceof GroupEffect.VerifyTransaction verify) verify(verify.commit());
             else if (effect instanceof GroupEffect.ForgetShares forget)
                 forget.partitions().forEach(partition -> context.forgetShare().accept(new ShareKey(group, partition)));
@@ -203,6 +240,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
 
     @Override
     public void stopped() {
+        giveHeld();
         unanswered.refuseAll();
     }
 
@@ -210,6 +248,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     public void recovered(GroupCore state) {
         recovering = false;
         core.recovered(now());
+        isListed = !isGone();
         long since = now() - context.settings().passivateAfter().toMillis();
         int wakings = context.wakings().woken(group, now(), since);
         staysAwake = wakings > context.settings().wakingsMax();
@@ -221,7 +260,8 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     private void settle() {
         staysAwake |= !core.isIdle();
         announce(false);
-        self.wakeBy(core.nextDeadlineMillis(), now());
+        if (isListed != isGone()) giveHeld();
+        self.wakeBy(Math.min(core.nextDeadlineMillis(), heldUntilMillis), now());
     }
 
     @Override

@@ -77,7 +77,7 @@ class ConsumerCoordinatorTest {
             GroupSettings.from(config.getConfig("akkord.group")),
             new Silence(),
             System::currentTimeMillis,
-            (group, command) -> {},
+            (group, command) -> Directories.confirm(command),
             share -> {},
             () -> IMAGE,
             GroupConfigs.ofNode(BrokerSettings.DEFAULTS),
@@ -140,9 +140,11 @@ class ConsumerCoordinatorTest {
                 member.withClassic(new ClassicPart(5, List.of(new MemberProtocol("range", new byte[] {1, 2}))));
         assertThat(mapper.readValue(mapper.writeValueAsBytes(both), ConsumerMember.class))
                 .isEqualTo(both);
-        DirectoryEvent.Listed listed = new DirectoryEvent.Listed("g", "consumer", 5, GroupType.CONSUMER);
+        DirectoryEvent.Listed listed = new DirectoryEvent.Listed("g", "consumer", 5, GroupType.CONSUMER, false);
         assertThat(mapper.treeToValue(without(mapper, listed, "type"), DirectoryEvent.Listed.class))
-                .isEqualTo(new DirectoryEvent.Listed("g", "consumer", 5, null));
+                .isEqualTo(new DirectoryEvent.Listed("g", "consumer", 5, null, false));
+        assertThat(mapper.treeToValue(without(mapper, listed, "hasMembers"), DirectoryEvent.Listed.class))
+                .isEqualTo(listed);
     }
 
     private static ObjectNode without(ObjectMapper mapper, Object value, String field) throws Exception {

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** What is written of a directory while it goes on. */
 class DirectoryStateTest {
 
-    private static final Listed FIRST = new Listed("first", "consumer", 1, GroupType.CLASSIC);
-    private static final Listed SECOND = new Listed("second", "consumer", 2, GroupType.CLASSIC);
+    private static final Listed FIRST = new Listed("first", "consumer", 1, GroupType.CLASSIC, false);
+    private static final Listed SECOND = new Listed("second", "consumer", 2, GroupType.CLASSIC, false);
 
     @Test
     void aCopyStaysAsItIsWhileTheDirectoryChanges() {

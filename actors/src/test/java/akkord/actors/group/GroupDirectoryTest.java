@@ -49,11 +49,15 @@ class GroupDirectoryTest {
     private final PersistenceTestKit journal = PersistenceTestKit.create(kit.system());
     private final TestProbe<Announced> confirmed = kit.createTestProbe();
     private final TestProbe<Set<String>> compared = kit.createTestProbe();
+    private final TestProbe<String> swept = kit.createTestProbe();
     private ActorRef<DirectoryCommand> directory = started();
 
     private ActorRef<DirectoryCommand> started() {
         return kit.spawn(GroupDirectory.create(
-                "0", GroupSettings.from(config.getConfig("akkord.group")), group -> {}, compared.getRef()::tell));
+                "0",
+                GroupSettings.from(config.getConfig("akkord.group")),
+                swept.getRef()::tell,
+                compared.getRef()::tell));
     }
 
     @AfterEach
@@ -92,12 +96,24 @@ class GroupDirectoryTest {
 
     @Test
     void whatIsKnownIsNotWrittenAgain() {
-        announce("g", GroupPhase.EMPTY);
+        announce("g", GroupPhase.PREPARING_REBALANCE);
         confirmed.receiveMessage(PATIENCE);
         journal.expectNextPersistedClass("group-directory|0", DirectoryEvent.Listed.class);
         announce("g", GroupPhase.STABLE);
         confirmed.receiveMessage(PATIENCE);
         journal.expectNothingPersisted("group-directory|0");
+    }
+
+    @Test
+    void afterARestartGroupsWithMembersAreNotShownAsEmptyAndAreAskedForTheirPhase() {
+        announce("idle", GroupPhase.EMPTY);
+        announce("busy", GroupPhase.STABLE);
+        confirmed.receiveSeveralMessages(2, PATIENCE);
+        restart();
+        assertThat(listed("").toCompletableFuture().join().entries())
+                .extracting(listing -> listing.group() + " " + listing.phase())
+                .containsExactly("busy STABLE", "idle EMPTY");
+        swept.expectMessage(PATIENCE, "busy");
     }
 
     /** It may list groups that are gone, and others may be there: whoever knows what is stored finds out. */

@@ -73,7 +73,7 @@ class ShareCoordinatorTest {
             GroupSettings.from(config.getConfig("akkord.group")),
             new Silence(),
             System::currentTimeMillis,
-            (group, command) -> {},
+            (group, command) -> Directories.confirm(command),
             share -> {},
             () -> IMAGE,
             GroupConfigs.ofNode(BrokerSettings.DEFAULTS),

@@ -23,7 +23,6 @@ import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.group.DirectoryCommand.Announce;
 import akkord.protocol.group.DirectoryCommand.Announced;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupListing;
@@ -77,7 +76,7 @@ class SlowWriteTest {
                 settings,
                 new Silence(),
                 () -> System.currentTimeMillis() + sleptMillis,
-                (group, command) -> listings.getRef().tell(((Announce) command).listing()),
+                (group, command) -> listings.getRef().tell(Directories.confirm(command)),
                 share -> {},
                 () -> MetadataImage.EMPTY,
                 GroupConfigs.ofNode(BrokerSettings.DEFAULTS),

@@ -70,7 +70,7 @@ class TransactionalCommitTest {
             settings,
             new Silence(),
             System::currentTimeMillis,
-            (group, command) -> {},
+            (group, command) -> Directories.confirm(command),
             share -> {},
             () -> MetadataImage.EMPTY,
             GroupConfigs.ofNode(BrokerSettings.DEFAULTS),

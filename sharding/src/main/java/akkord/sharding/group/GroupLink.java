@@ -3,7 +3,9 @@ package akkord.sharding.group;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.RecipientRef;
+import akka.cluster.Member;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import akka.cluster.typed.Cluster;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.ListParts;
 import akkord.protocol.domain.LocalRequest;
@@ -12,6 +14,8 @@ import akkord.protocol.group.GroupAccess;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupReply;
+import akkord.sharding.allocation.NodeRole;
+import akkord.sharding.ask.LargeMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +32,16 @@ public final class GroupLink implements GroupAccess {
     private final ActorSystem<?> system;
     private final Duration answerWithin;
     private final EntityAsks asks;
+    private final LargeMessages large;
     private final GroupAccess onThisNode = new OnThisNode();
 
     /**
      * @param answerWithin the timeout of requests that do not wait for other members
      * @param regions starts the shard regions, which every request needs
+     * @param large carries the commands that exceed a frame between nodes
      */
-    public GroupLink(ActorSystem<?> system, Duration answerWithin, FirstUse regions) {
+    public GroupLink(ActorSystem<?> system, Duration answerWithin, FirstUse regions, LargeMessages large) {
+        this.large = large;
         this.system = system;
         this.answerWithin = answerWithin;
         this.asks = new EntityAsks(system, regions, ERRORS);
@@ -47,7 +54,24 @@ public final class GroupLink implements GroupAccess {
 
     @Override
     public <R> CompletionStage<R> ask(String group, Duration atMost, Function<ActorRef<R>, GroupCommand> command) {
-        return asks.ask(() -> coordinator(group), atMost, command);
+        return asks.<GroupCommand, R>ask(
+                () -> coordinator(group), atMost, replyTo -> fitting(group, command.apply(replyTo)));
+    }
+
+    /**
+     * Returns the command if it fits a frame. A larger one is sent in parts to the coordinator's node, and is replaced by a command
+     * without effect.
+     */
+    private GroupCommand fitting(String group, GroupCommand command) {
+        LargeMessages.Large serialized = large.ifLarge(command);
+        if (serialized == null) return command;
+        asks.<GroupCommand, GroupReply.Located>ask(() -> coordinator(group), answerWithin, GroupCommand.Locate::of)
+                .thenAccept(located -> {
+                    for (Member member : Cluster.get(system).state().getMembers())
+                        if (member.hasRole(NodeRole.of(located.node())))
+                            large.tell(member.address(), group, serialized);
+                });
+        return GroupCommand.Locate.of(system.ignoreRef());
     }
 
     @Override

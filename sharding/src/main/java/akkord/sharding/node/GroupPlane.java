@@ -16,6 +16,8 @@ import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.group.GroupAccess;
+import akkord.protocol.group.GroupCommand;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.DelayedRecords;
@@ -24,6 +26,7 @@ import akkord.protocol.share.ShareCommand;
 import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.time.SteadyTime;
 import akkord.protocol.transaction.TransactionAccess;
+import akkord.sharding.ask.LargeMessages;
 import akkord.sharding.group.ApplicationTopics;
 import akkord.sharding.group.FirstUse;
 import akkord.sharding.group.GroupLink;
@@ -60,6 +63,7 @@ final class GroupPlane {
     private final MetadataCache metadata;
     private final ControllerAccess controller;
     private final FirstUse regions = new FirstUse(this::startRegions);
+    private final LargeMessages large;
     private final GroupLink link;
     /** A steady clock, so that sessions do not expire when the machine's clock is set. */
     private final LongSupplier clock = SteadyTime::millis;
@@ -82,7 +86,11 @@ final class GroupPlane {
         this.events = events;
         this.metadata = metadata;
         this.controller = controller;
-        this.link = new GroupLink(system, config.getDuration("answer-timeout"), regions);
+        this.large = new LargeMessages(
+                system,
+                "large-group-messages",
+                () -> metadata.image().nodes().size() > 1 && metadata.image().allows(Feature.LARGE_GROUP_MESSAGES));
+        this.link = new GroupLink(system, config.getDuration("answer-timeout"), regions, large);
         this.shares = new SharePlane(
                 system,
                 effective,
@@ -153,7 +161,9 @@ final class GroupPlane {
                 groupConfigs(),
                 new WakeCounts(),
                 () -> transactions,
-                new ApplicationTopics(controller));
+                new ApplicationTopics(controller),
+                large::tell);
+        large.start((group, command) -> link.tell(group, (GroupCommand) command));
         LeftoverSweep leftovers = new LeftoverSweep(
                 ReplicatedJournal.get(system)::keptIds,
                 link,

@@ -18,6 +18,7 @@ import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupReply.Located;
 import akkord.protocol.group.GroupType;
+import akkord.sharding.ask.LargeMessages;
 import akkord.sharding.settings.ConfigLayers;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -65,7 +66,7 @@ class GroupListsTest {
                 .isEqualTo(MemberStatus.up()));
         FirstUse regions = new FirstUse(
                 () -> GroupSharding.start(system, (group, passivate) -> coordinator(node), GroupListsTest::directory));
-        links.add(new GroupLink(system, PATIENCE, regions));
+        links.add(new GroupLink(system, PATIENCE, regions, new LargeMessages(system, "large", () -> false)));
         regions.begin().toCompletableFuture().join();
     }
 
