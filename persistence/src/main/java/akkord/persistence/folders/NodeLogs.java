@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +62,7 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
     private final SetAsideLogs setAside;
     private final Map<TopicPartition, PlacedLog> open = new ConcurrentHashMap<>();
     private volatile @Nullable FolderWatch watch;
+    private volatile @Nullable HangWatch hangWatch;
 
     private final PlacedLog.Listener logListener = new PlacedLog.Listener() {
         @Override
@@ -267,14 +269,20 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
 
     // Folders
 
-    /** Checks the folders at this interval, and after each failed write. A folder that fails takes its logs offline. */
-    public void watch(Duration interval, FolderListener listener) {
-        watch = new FolderWatch(interval, () -> checkFolders(listener));
+    /**
+     * Checks the folders at this interval, and after each failed write. A folder that fails takes its logs offline.
+     *
+     * @param hangs gets a folder after each {@code timeout} for which its check has not returned; never if that is zero
+     */
+    public void watch(Duration interval, FolderListener listener, Duration timeout, Consumer<Path> hangs) {
+        HangWatch checks = new HangWatch(timeout, hangs);
+        hangWatch = checks;
+        watch = new FolderWatch(interval, () -> checkFolders(checks, listener));
     }
 
-    private void checkFolders(FolderListener listener) {
+    private void checkFolders(HangWatch checks, FolderListener listener) {
         for (Volume folder : index.all()) {
-            String why = folder.failure() == null ? FolderCheck.trouble(folder.path) : null;
+            String why = folder.failure() == null ? checks.trouble(folder.path) : null;
             if (why == null) continue;
             folder.fail(why);
             List<PlacedLog> there =
@@ -320,6 +328,8 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
     public void close() throws IOException {
         FolderWatch running = watch;
         if (running != null) running.close();
+        HangWatch checks = hangWatch;
+        if (checks != null) checks.close();
         moves.close();
         IOException failure = null;
         for (Volume folder : index.all()) {

@@ -208,7 +208,11 @@ class NodeLogsTest {
                 (f.second.equals(f.logs.of(TwoFolders.partition(i))) ? there : others).add(log);
             }
             CompletableFuture<String> told = new CompletableFuture<>();
-            f.logs.watch(Duration.ofMillis(10), (folder, why, logs) -> told.complete(folder + " " + logs));
+            f.logs.watch(
+                    Duration.ofMillis(10),
+                    (folder, why, logs) -> told.complete(folder + " " + logs),
+                    Duration.ZERO,
+                    folder -> {});
             Files.move(f.second, root.resolve("taken"));
 
             assertThat(told.get(30, TimeUnit.SECONDS)).isEqualTo(f.second + " " + there.size());

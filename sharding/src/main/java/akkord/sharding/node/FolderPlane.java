@@ -72,9 +72,10 @@ final class FolderPlane {
     /**
      * Watches the folders. A failure is noted on disk, so that the next process does not trust that folder's records.
      */
-    static void watch(NodeLogs logs, Duration interval, int nodeId, ClusterEvents events, ProcessNotes notes) {
+    static void watch(
+            NodeLogs logs, Duration interval, int nodeId, ClusterEvents events, ProcessNotes notes, HungDisk hung) {
         if (logs.all().stream().anyMatch(folder -> folder.failure() != null)) notes.mayLackRecords();
-        logs.watch(interval, (folder, why, replicas) -> {
+        NodeLogs.FolderListener failures = (folder, why, replicas) -> {
             try {
                 notes.mayLackRecords();
             } catch (StartFailedException ownFolder) {
@@ -85,6 +86,7 @@ final class FolderPlane {
                     "the folder " + folder + " of node " + nodeId + " has failed (" + why + "): " + replicas
                             + " replicas there are offline until it is back and the node was restarted",
                     Map.of("node", Integer.toString(nodeId), "folder", folder.toString()));
-        });
+        };
+        logs.watch(interval, failures, hung.timeout(), hung::found);
     }
 }

@@ -496,7 +496,13 @@ final class NodeStart {
                 ofThisProcess,
                 coordinators,
                 tiers);
-        FolderPlane.watch(logs, context.settings().reopenInterval(), settings.nodeId(), events, ofThisProcess);
+        FolderPlane.watch(
+                logs,
+                context.settings().reopenInterval(),
+                settings.nodeId(),
+                events,
+                ofThisProcess,
+                new HungDisk(settings.nodeId(), effective.getDuration("akkord.disk-timeout"), cache, events));
         PartitionPlane partitions = PartitionPlane.start(actors, settings, context, cache);
         KeyFilters filters = KeyFilters.start(logs::openLogs, effective);
         NodeStop.at(actors, Step.DRAIN_DOORS, "filters of keys", () -> {

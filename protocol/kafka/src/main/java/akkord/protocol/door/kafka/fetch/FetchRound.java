@@ -119,7 +119,7 @@ public final class FetchRound {
         if (diverges(leader, wanted, data) || redirects(leader, wanted, data)) return;
         int atMost = terms.roomFor(wanted, bytes);
         LogAnswer<LogSlice> answer = leader.ask(() -> slice(leader, wanted.fetchOffset(), atMost, data));
-        if (answer instanceof LogAnswer.Given<LogSlice> given) take(given.value(), data);
+        if (answer instanceof LogAnswer.Given<LogSlice> given) take(given.value(), leader, data);
         else if (answer instanceof LogAnswer.Pending<LogSlice> pending) awaitRemote(pending.ready());
         else if (answer instanceof LogAnswer.OutOfRange) refuse(data, leader.finalError(Errors.OFFSET_OUT_OF_RANGE));
         else refuse(data, Errors.KAFKA_STORAGE_ERROR);
@@ -161,10 +161,12 @@ public final class FetchRound {
         remoteReads.add(ready);
     }
 
-    private void take(LogSlice slice, PartitionData data) {
+    private void take(LogSlice slice, Leaders.Found.Leader leader, PartitionData data) {
         cutShort |= slice.isCutShort();
         if (slice.length() == 0) {
             slice.close();
+            // New records go to the successor, so the consumer would wait here in vain.
+            if (leader.hasExpired()) refuse(data, Errors.NOT_LEADER_OR_FOLLOWER);
             return;
         }
         data.setRecords(new SliceRecords(slice));

@@ -41,6 +41,11 @@ public final class Leaders {
                 return isConfirmed() ? error : Errors.NOT_LEADER_OR_FOLLOWER;
             }
 
+            /** See {@link akkord.protocol.partition.LeaderLease#hasExpired}. */
+            public boolean hasExpired() {
+                return partition.lease().hasExpired(view);
+            }
+
             /** See {@link akkord.protocol.partition.LeaderLease#confirms}. */
             public boolean isConfirmed() {
                 return view.role() == PartitionView.Role.LEADER

@@ -1,6 +1,7 @@
 package akkord.protocol.door.kafka.topic;
 
 import akkord.protocol.domain.ListenerAddress;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Failures;
@@ -9,6 +10,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.security.Resource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -121,24 +124,45 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
                 .setControllerId(image.controllerNode())
                 .setClusterAuthorizedOperations(
                         Operations.onCluster(request.includeClusterAuthorizedOperations(), call.rights()));
+        boolean isCutOff = isCutOff(image, topics);
+        if (isCutOff) withoutLeader(context.nodeId(), Errors.LEADER_NOT_AVAILABLE, topics);
+        Errors noListener =
+                call.version() >= LISTENER_NOT_FOUND_FROM ? Errors.LISTENER_NOT_FOUND : Errors.LEADER_NOT_AVAILABLE;
         // Omit nodes that do not serve: a client would hang on a frozen one. This node evidently responds.
         for (NodeImage node : new TreeMap<>(image.nodes()).values())
-            if (node.status().serves() || node.id() == context.nodeId())
+            if (node.id() == context.nodeId() ? !isCutOff : node.status().serves())
                 node.listener(call.listener())
                         .ifPresentOrElse(
                                 at -> response.brokers().add(broker(node, at)),
-                                () -> withoutLeader(call, node, topics));
+                                () -> withoutLeader(node.id(), noListener, topics));
         topics.forEach(topic -> response.topics().add(topic));
         call.answer(response);
     }
 
-    /** Reports no leader for the partitions of a node that lacks the client's listener. */
-    private static void withoutLeader(Call call, NodeImage node, List<MetadataResponseTopic> topics) {
-        Errors why =
-                call.version() >= LISTENER_NOT_FOUND_FROM ? Errors.LISTENER_NOT_FOUND : Errors.LEADER_NOT_AVAILABLE;
+    /**
+     * Whether this node has probably been replaced as a leader in {@code topics}, and cannot learn by whom. It then omits itself
+     * from the response, because clients keep asking a listed node to which they are connected.
+     */
+    private boolean isCutOff(MetadataImage image, List<MetadataResponseTopic> topics) {
+        int self = context.nodeId();
+        if (image.nodes().values().stream()
+                .noneMatch(node -> node.id() != self && node.status().serves())) return false;
+        for (MetadataResponseTopic topic : topics)
+            for (MetadataResponsePartition partition : topic.partitions()) {
+                if (partition.leaderId() != self || partition.replicaNodes().size() == 1) continue;
+                LocalPartition local =
+                        context.partitions().find(new TopicPartition(topic.name(), partition.partitionIndex()));
+                // All replicated partitions share the node's lease, so the first one decides.
+                if (local != null) return local.lease().hasExpired(local.view());
+            }
+        return false;
+    }
+
+    /** Reports no leader for the partitions of a node that the response does not list. */
+    private static void withoutLeader(int node, Errors why, List<MetadataResponseTopic> topics) {
         topics.stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .filter(partition -> partition.leaderId() == node.id())
+                .filter(partition -> partition.leaderId() == node)
                 .forEach(partition ->
                         partition.setLeaderId(PartitionImage.NO_LEADER).setErrorCode(why.code()));
     }
