@@ -173,17 +173,12 @@ class AmqpTest {
     }
 
     @Test
-    void aPublisherWithoutConfirmsLearnsThatItsTemporaryQueueIsOutOfMemory() throws Exception {
+    void aTemporaryQueueHoldsMoreThanItsMemory() throws Exception {
         channel.queueDeclare(name, false, true, false, null);
 
-        assertThat(refusal(connection, own -> {
-                    for (int mebibytes = 0; mebibytes < 18; mebibytes++)
-                        own.basicPublish("", name, null, new byte[1 << 20]);
-                }))
-                .startsWith("406")
-                .contains("queue-size-max");
+        for (int mebibytes = 0; mebibytes < 20; mebibytes++) channel.basicPublish("", name, null, new byte[1 << 20]);
 
-        channel.queueDelete(name);
+        assertThat(channel.queueDelete(name).getMessageCount()).isEqualTo(20);
     }
 
     @Test

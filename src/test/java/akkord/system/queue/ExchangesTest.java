@@ -29,6 +29,7 @@ import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.field.FieldTable;
 import akkord.protocol.queue.field.MessageFields;
 import akkord.protocol.queue.field.Property;
@@ -495,6 +496,39 @@ class ExchangesTest {
         assertThat(await(client.queues.browse("repeated", 0, 9)))
                 .extracting(QueueDelivery::message)
                 .containsExactly(letter, letter);
+    }
+
+    @Test
+    void aSubscriberThatDoesNotReadGetsAllOfItsBacklogLater() throws Exception {
+        client.exchange("news", FANOUT);
+        String idle = await(client.queues.declare("", QueueArguments.options(false, true, false, PLAIN)))
+                .name();
+        client.bind("news", idle, "");
+        List<String> bodies = IntStream.range(0, 3_000)
+                .mapToObj(number -> number + "x".repeat(10_000))
+                .toList();
+
+        for (String body : bodies) assertThat(client.publish("news", "", body)).isEqualTo(Routed.STORED);
+
+        assertThat(new Inbox(client.queues, idle, 100).accept(bodies.size())).isEqualTo(bodies);
+    }
+
+    @Test
+    void aDurableAutoDeleteQueueSurvivesARestartAndGoesWithItsLastConsumer() throws Exception {
+        QueueOptions options = QueueArguments.options(true, false, true, PLAIN);
+        await(client.queues.declare("until-read", options));
+        client.publish("", "until-read", "kept");
+        new Inbox(client.queues, "until-read", 1).next();
+
+        node.close();
+        node.start();
+        client = connect("/");
+
+        Inbox inbox = new Inbox(client.queues, "until-read", 1);
+        assertThat(Inbox.body(inbox.next())).isEqualTo("kept");
+        await(inbox.subscription.close());
+        await(client.queues.declare("until-read", options));
+        assertThat(client.ready("until-read")).isEmpty();
     }
 
     private List<String> forwardedUntilLast(String queue) {

@@ -23,6 +23,8 @@ final class QueueTopics {
                     QueueConfig.KEY + " of topic " + topic + " cannot change: create another queue"));
         if (!config.containsKey(QueueConfig.KEY)) return;
         Feature.QUEUES.refusalAt(state.featureLevel()).ifPresent(QueueTopics::refuse);
+        if (QueueConfig.of(config).filter(queue -> queue.options().autoDelete()).isPresent())
+            Feature.QUEUE_CLOSING.refusalAt(state.featureLevel()).ifPresent(QueueTopics::refuse);
         QueueConfig.refusal(topic, partitions, config).ifPresent(QueueTopics::refuse);
     }
 

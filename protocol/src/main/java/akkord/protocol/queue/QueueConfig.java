@@ -33,6 +33,7 @@ public record QueueConfig(String name, QueueOptions options) {
     private static final int TEXT_CHARS_MAX = 8_192;
 
     private static final String ARGUMENT = "argument.";
+    private static final String AUTO_DELETE = "auto-delete";
 
     /** The queue that a topic stores, if any. */
     public static Optional<QueueConfig> of(TopicImage topic) {
@@ -105,6 +106,7 @@ public record QueueConfig(String name, QueueOptions options) {
         for (QueueOption option : QueueOption.ALL)
             option.valueIn(options).ifPresent(value -> fields.put(option.name(), value));
         fields.put("name", name);
+        if (options.autoDelete()) fields.put(AUTO_DELETE, "true");
         options.arguments().forEach((key, value) -> fields.put(ARGUMENT + key, value));
         return HeaderTypes.encode(fields);
     }
@@ -120,7 +122,7 @@ public record QueueConfig(String name, QueueOptions options) {
         require(fields.size() == text.split("&", -1).length, "its definition is no list of distinct KEY=VALUE pairs");
         String name = fields.remove("name");
         if (name == null) throw new IllegalArgumentException("its definition has no name");
-        QueueOptions.Builder options = QueueOptions.builder();
+        QueueOptions.Builder options = QueueOptions.builder().autoDelete(fields.remove(AUTO_DELETE, "true"));
         Map<String, String> arguments = new HashMap<>();
         fields.forEach((key, value) -> {
             if (key.startsWith(ARGUMENT)) arguments.put(key.substring(ARGUMENT.length()), value);

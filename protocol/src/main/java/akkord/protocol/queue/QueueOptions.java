@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of a queue, which {@link QueueOption} lists as a table. Start from {@link #DURABLE} or {@link #builder}. Times are in milliseconds.
  *
- * @param autoDelete whether the queue is deleted when its last consumer has gone; only for a temporary queue
+ * @param autoDelete whether the queue is deleted when its last consumer has gone
  * @param unusedMillis deletes the queue after this time without consumers, declarations or pulls; {@link #NONE} for never
  * @param lengthMax the most ready messages; {@link #NONE} for no limit
  * @param bytesMax the most bytes in the bodies of ready messages; {@link #NONE} for no limit

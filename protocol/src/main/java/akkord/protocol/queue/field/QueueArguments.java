@@ -28,7 +28,7 @@ public final class QueueArguments {
     /** The arguments that {@link #options} reads. */
     public static final Set<String> KNOWN = VALUES.keySet();
 
-    /** In {@link QueueOptions#arguments}: the declaration said "durable", but the queue is exclusive or auto-delete. */
+    /** In {@link QueueOptions#arguments}: the declaration said "durable", but the queue is temporary. */
     private static final String DECLARED_DURABLE = "durable";
 
     private QueueArguments() {}
@@ -44,7 +44,7 @@ public final class QueueArguments {
     }
 
     /**
-     * A queue that is durable, and neither exclusive nor auto-delete, is replicated; any other lives in one node's memory. Unknown
+     * A queue that is durable, and not exclusive, is replicated; any other lives on one node. Unknown
      * arguments are ignored, as in RabbitMQ.
      *
      * @param arguments with the values of {@link FieldTable}
@@ -57,12 +57,17 @@ public final class QueueArguments {
 
     /** {@code base} with the kind that the three flags of a declaration ask for. */
     public static QueueOptions withLifetime(QueueOptions base, boolean durable, boolean exclusive, boolean autoDelete) {
-        Kind kind = exclusive ? Kind.EXCLUSIVE : durable && !autoDelete ? Kind.DURABLE : Kind.TEMPORARY;
-        return base.toBuilder()
-                .kind(kind)
-                .autoDelete(autoDelete)
+        Kind kind = exclusive ? Kind.EXCLUSIVE : durable ? Kind.DURABLE : Kind.TEMPORARY;
+        return base.toBuilder().kind(kind).autoDelete(autoDelete).build().withArgument(DECLARED_DURABLE, null);
+    }
+
+    /** The temporary queue that stands in for a durable auto-delete queue where no topic is to be made for it. */
+    public static QueueOptions inMemory(QueueOptions durable) {
+        return durable.toBuilder()
+                .kind(Kind.TEMPORARY)
                 .build()
-                .withArgument(DECLARED_DURABLE, durable && kind == Kind.TEMPORARY ? "true" : null);
+                .withArgument(QueueOptions.TYPE_ARGUMENT, null)
+                .withArgument(DECLARED_DURABLE, "true");
     }
 
     /** Whether the declaration that gave these options said "durable". */

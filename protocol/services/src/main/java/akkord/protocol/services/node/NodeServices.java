@@ -1,5 +1,6 @@
 package akkord.protocol.services.node;
 
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.backup.BackupHolds;
@@ -98,6 +99,8 @@ import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
 import akkord.protocol.services.queue.ExchangeAccess;
+import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.admin.QueueAdminService;
 import akkord.protocol.services.queue.admin.QueueMetrics;
@@ -160,6 +163,7 @@ public final class NodeServices {
     private final MqttSwitch mqtt = new MqttSwitch();
     private final DelayedRecords delayedRecords;
     private final Supplier<DurableQueues> durableQueues;
+    private final Supplier<TemporaryQueues> temporaryQueues;
     private final Supplier<Broker> broker;
     private volatile Reporter exchangeMetrics = List::of;
 
@@ -183,11 +187,14 @@ public final class NodeServices {
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
         durableQueues = Suppliers.memoize(() -> new DurableQueues(
-                queues(system, context, settings, creation, fetch.forMembers(), produce), this::exchanges));
-        Supplier<TemporaryQueues> temporaryQueues = Suppliers.memoize(() -> new TemporaryQueues(
+                queues(system, context, settings, creation, fetch.forMembers(), produce),
+                this::exchanges,
+                this::deadLetterRefused));
+        temporaryQueues = Suppliers.memoize(() -> new TemporaryQueues(
                 context.nodeId(),
                 context.peers(system),
                 context.metadata(),
+                context.folders(),
                 () -> durableQueues.get().open(),
                 this::exchanges));
         Supplier<Queues> allQueues =
@@ -382,6 +389,10 @@ public final class NodeServices {
         return created;
     }
 
+    private void deadLetterRefused(QueueInfo queue, QueueMessage message) {
+        temporaryQueues.get().deadLetterRefused(queue, message);
+    }
+
     private ExchangeAccess exchanges() {
         return broker.get();
     }
@@ -404,6 +415,7 @@ public final class NodeServices {
                 produce::produceNumbered,
                 NodeMemory.of(system),
                 BackupHolds.of(system),
+                () -> CoordinatedShutdown.get(system).getShutdownReason().isPresent(),
                 system.executionContext(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
                 durableSettings(system, settings));

@@ -54,4 +54,11 @@ public final class DeadLetter {
                 ? keys.stream().map(String::valueOf).toList()
                 : List.of();
     }
+
+    /** The one queue that gets all dead letters, if there is one. No letter could then pass another that waits, so they keep their order. */
+    public static Optional<String> onlyDestination(QueueOptions options) {
+        String exchange = options.deadLetterExchange();
+        if (exchange == null) return Optional.of(options.deadLetterQueue());
+        return exchange.isEmpty() ? Optional.ofNullable(options.deadLetterKey()) : Optional.empty();
+    }
 }

@@ -5,9 +5,9 @@ import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.CopyId;
-import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.KeeperChores;
 import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.services.queue.DeadLetter;
 import akkord.protocol.services.queue.QueueDelivery;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -61,13 +61,8 @@ record Chores(
                             .toCompletableFuture());
         }
         return CompletableFuture.allOf(failures.values().toArray(CompletableFuture[]::new))
-                .thenApply(ended -> result(failures, hasOneDestination(queue.options())));
-    }
-
-    /** If so, no letter could pass one that waits for its destination, and the letters keep their order. */
-    private static boolean hasOneDestination(QueueOptions options) {
-        String exchange = options.deadLetterExchange();
-        return exchange == null || (exchange.isEmpty() && options.deadLetterKey() != null);
+                .thenApply(ended -> result(
+                        failures, DeadLetter.onlyDestination(queue.options()).isPresent()));
     }
 
     private static Copy result(Map<Long, CompletableFuture<@Nullable Throwable>> failures, boolean hasOneDestination) {

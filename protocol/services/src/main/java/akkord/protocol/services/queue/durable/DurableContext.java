@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -36,6 +37,7 @@ public record DurableContext(
         Function<ProduceRequest, CompletionStage<ProduceResponse>> produce,
         MemoryBudget memory,
         BackupHolds backups,
+        BooleanSupplier isStopping,
         Executor executor,
         Executor blocking,
         DurableSettings settings) {

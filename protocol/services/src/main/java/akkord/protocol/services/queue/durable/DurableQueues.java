@@ -7,6 +7,8 @@ import akkord.protocol.queue.keeper.KeeperChores;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryListener;
 import akkord.protocol.services.queue.ExchangeAccess;
+import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** The durable queues as one node serves them. Any thread. */
@@ -28,11 +31,15 @@ public final class DurableQueues {
     final KeeperCalls keepers;
     final QueueWriter writer;
     final LetterWriter letters;
+    final BiConsumer<QueueInfo, QueueMessage> refused;
     private final LedQueues led;
     private final Set<DurableSubscription> subscriptions = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isFollowing = new AtomicBoolean();
 
-    public DurableQueues(DurableContext context, Supplier<ExchangeAccess> exchanges) {
+    /** @param refused takes the messages that a full queue refuses and makes dead letters of */
+    public DurableQueues(
+            DurableContext context, Supplier<ExchangeAccess> exchanges, BiConsumer<QueueInfo, QueueMessage> refused) {
+        this.refused = refused;
         this.context = context;
         catalog = new QueueCatalog(context);
         reader = new MessageReader(context);

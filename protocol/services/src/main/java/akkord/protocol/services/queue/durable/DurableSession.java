@@ -123,7 +123,7 @@ final class DurableSession implements Queues {
             return node.letters
                     .write(queue, refused.get(0), DeathReason.MAXLEN, id.refusedBy(queue.name()))
                     .thenRun(() -> {});
-        refused.forEach(message -> node.letters.write(queue, message, DeathReason.MAXLEN, null));
+        if (queue.options().hasDeadLetters()) refused.forEach(message -> node.refused.accept(queue.info(), message));
         return failedFuture(full);
     }
 

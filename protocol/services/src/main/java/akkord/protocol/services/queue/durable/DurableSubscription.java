@@ -46,6 +46,9 @@ final class DurableSubscription implements Subscription {
     /** From the start of a read until the door has written its messages; null in between. */
     private @Nullable MemoryAccount delivering;
 
+    /** False for a consumer that has only pulled, which does not end an auto-delete queue. */
+    private boolean hasListened;
+
     /** Why calls fail, once the consumer is closing. */
     private Throwable endReason = new RefusedException(ErrorCode.UNKNOWN_MEMBER_ID, "the consumer is closed");
 
@@ -61,6 +64,7 @@ final class DurableSubscription implements Subscription {
         this.reader = reader;
         this.queue = queue;
         this.listener = listener;
+        this.hasListened = options.prefetch() > 0;
         this.serial = MoreExecutors.newSequentialExecutor(context.executor());
         NodeImage node = context.metadata().image().nodes().get(context.nodeId());
         this.core = new ConsumerCore<>(
@@ -97,7 +101,11 @@ final class DurableSubscription implements Subscription {
 
     @Override
     public CompletionStage<Void> prefetch(int prefetch) {
-        return call(done -> core.prefetch(Math.max(0, prefetch), done)).thenAccept(changed -> {});
+        return call(done -> {
+                    hasListened |= prefetch > 0;
+                    core.prefetch(Math.max(0, prefetch), done);
+                })
+                .thenAccept(changed -> {});
     }
 
     @Override
@@ -109,7 +117,7 @@ final class DurableSubscription implements Subscription {
 
     @Override
     public CompletionStage<Void> close() {
-        run(this::leave);
+        run(() -> leave(true));
         return ended;
     }
 
@@ -117,7 +125,7 @@ final class DurableSubscription implements Subscription {
     public CompletionStage<Void> closeAndRelease() {
         run(() -> {
             if (!core.isClosing()) core.releaseHeldAtClose();
-            leave();
+            leave(true);
         });
         return ended;
     }
@@ -127,7 +135,7 @@ final class DurableSubscription implements Subscription {
         run(() -> {
             if (core.isClosing()) return;
             endReason = reason;
-            leave();
+            leave(false);
             if (joined.isDone()) listener.cancelled(reason);
         });
     }
@@ -137,10 +145,17 @@ final class DurableSubscription implements Subscription {
         run(() -> end(reason));
     }
 
-    private void leave() {
+    /** An auto-delete queue goes with its last client, but survives the stop of that client's node. */
+    private void leave(boolean byClient) {
         if (core.isClosing()) return;
         CompletableFuture<Optional<Offer>> left = new CompletableFuture<>();
-        left.thenRun(() -> end(endReason));
+        if (byClient
+                && hasListened
+                && queue.options().autoDelete()
+                && !context.isStopping().getAsBoolean())
+            left.thenCompose(gone -> keepers.ask(queue, new KeeperRequest.Abandon(), KeeperReply.Done.class))
+                    .whenComplete((done, failure) -> run(() -> end(endReason)));
+        else left.thenRun(() -> end(endReason));
         core.close(left);
     }
 
@@ -227,7 +242,7 @@ final class DurableSubscription implements Subscription {
         written.whenComplete((done, failure) -> run(() -> {
             memory.close();
             delivering = null;
-            if (failure != null) leave();
+            if (failure != null) leave(true);
         }));
     }
 

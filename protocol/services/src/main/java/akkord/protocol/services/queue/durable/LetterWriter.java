@@ -12,13 +12,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Writes the dead letters of durable queues to their dead-letter queue or exchange. Any thread. */
 record LetterWriter(QueueCatalog catalog, QueueWriter writer, Supplier<ExchangeAccess> exchanges) {
 
     /** Fails if the dead-letter queue is missing or refuses the letter. */
-    CompletionStage<?> write(StoredQueue queue, QueueMessage message, DeathReason reason, @Nullable CopyId id) {
+    CompletionStage<?> write(StoredQueue queue, QueueMessage message, DeathReason reason, CopyId id) {
         QueueOptions options = queue.options();
         Optional<QueueMessage> letter = DeadLetter.of(queue.info(), message, reason, System.currentTimeMillis())
                 .map(made -> made.asCopy(id));

@@ -71,10 +71,8 @@ final class QueueCatalog {
 
     CompletionStage<StoredQueue> declare(String name, QueueOptions options) {
         QueueName.refusal(name).ifPresent(QueueCatalog::refuse);
-        if (options.kind() != QueueOptions.Kind.DURABLE || options.autoDelete())
-            throw new RefusedException(
-                    ErrorCode.INVALID_CONFIG,
-                    "a durable queue can be neither exclusive nor deleted with its last consumer");
+        if (options.kind() != QueueOptions.Kind.DURABLE)
+            throw new RefusedException(ErrorCode.INVALID_CONFIG, "a durable queue cannot be exclusive or temporary");
         boolean storesType = context.metadata().image().allows(Feature.QUORUM_DEFAULTS);
         QueueConfig wanted =
                 new QueueConfig(name, storesType ? options : options.withArgument(QueueOptions.TYPE_ARGUMENT, null));

@@ -10,6 +10,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.field.QueueArguments;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryListener;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -66,7 +67,10 @@ public final class CombinedQueues implements Queues {
 
     @Override
     public CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
-        if (options.kind() == QueueOptions.Kind.DURABLE) return declareDurable(name, options);
+        if (options.kind() == QueueOptions.Kind.DURABLE)
+            return options.autoDelete() && !metadata.image().allows(Feature.QUEUE_CLOSING)
+                    ? declare(name, QueueArguments.inMemory(options))
+                    : declareDurable(name, options);
         return temporaryRefusal(name, options)
                 .map(CombinedQueues::<QueueInfo>refused)
                 .orElseGet(() -> temporary.declare(name, options));
@@ -143,6 +147,7 @@ public final class CombinedQueues implements Queues {
         return find(name).thenCompose(existing -> {
             if (existing.isEmpty() || existing.get().options().kind() == QueueOptions.Kind.DURABLE)
                 return durable.declare(name, options);
+            if (options.autoDelete()) return declare(name, QueueArguments.inMemory(options));
             return refused(taken(name, "a temporary queue"));
         });
     }

@@ -165,12 +165,13 @@ final class ConnectionAccess implements Queues {
         if (bytes > bytesMax)
             return failedFuture(new RefusedException(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "the messages take " + bytes + " bytes, and a temporary queue holds at most " + bytesMax
+                    "the messages take " + bytes + " bytes, and a temporary queue takes at most " + bytesMax
                             + " (akkord.temporary-queues.queue-size-max)"));
         MemoryAccount account = node.memory().open(Pool.IN_FLIGHT);
         if (!account.tryReserve(2 * bytes)) return failedFuture(MemoryAccount.refusal());
         QueueFrame.Builder request = request(Kind.KIND_PUBLISH, name);
         messages.forEach(message -> request.addMessages(QueueProtos.queued(message)));
+        if (messages.size() == 1) messages.get(0).rememberedId().ifPresent(id -> request.setCopyId(id.text()));
         return at(name, false, target -> send.apply(target, request))
                 .whenComplete((response, failure) -> account.close())
                 .thenAccept(response -> {});

@@ -1,21 +1,29 @@
 package akkord.protocol.services.queue.temporary;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.offsets.OffsetSet;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.DeathReason;
+import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeadLetter;
+import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.core.MemoryQueue;
-import io.grpc.Status;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -23,36 +31,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the dead letters of temporary queues to their durable dead-letter queues or exchanges, in order. A letter counts in the memory of the
- * temporary queues until it is written. It is dropped if its queue refuses it for good, or stays unavailable for the answer timeout.
- * A refused batch is halved and published again, until the refused letter is alone. Not thread-safe.
+ * Publishes the dead letters that have no durable source to their dead-letter queues or exchanges. The letters for one target wait in a
+ * {@link MemoryQueue} of their own, in memory or on the disk, until they are written. Not thread-safe.
  */
 final class DeadLetterWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
 
+    private static final long RETRY_MILLIS = 1_000;
+    private static final long WARNING_INTERVAL_MILLIS = 60_000;
+
+    private static final QueueOptions LETTERS = QueueOptions.builder()
+            .kind(QueueOptions.Kind.TEMPORARY)
+            .retryMillis(RETRY_MILLIS)
+            .retryMillisMax(8 * RETRY_MILLIS)
+            .build();
+
+    /**
+     * A dead-letter queue, or a dead-letter exchange with its virtual host.
+     *
+     * @param onlyQueue the queue that gets all letters; null if each has its own destinations
+     */
+    private record Target(
+            String name, @Nullable String host, @Nullable String onlyQueue) {}
+
     private final QueueNode.Environment environment;
     private final Executor executor;
     private final HostMemory memory;
     private final TemporarySettings settings;
-    private final Map<Target, Lane> byQueue = new HashMap<>();
-    private long ticks;
+    private final Map<Target, Lane> lanes = new HashMap<>();
 
-    /** A dead-letter queue, or a dead-letter exchange with its virtual host. */
-    private record Target(String name, @Nullable String host) {}
+    /** Tells this writer's copies from those of all others. */
+    private final UUID id = UUID.randomUUID();
 
-    /** The unwritten letters for one target. */
-    private static final class Lane {
-        final Deque<QueueMessage> letters = new ArrayDeque<>();
-        boolean isWriting;
-        /** Lowered by a refusal, and doubled by a successful write. */
-        long batchLettersMax = Integer.MAX_VALUE;
-        /** The tick of the last write or refusal, or of the lane's first letter. */
-        long progressTick;
-
-        long dropped;
-        String dropReason = "";
-    }
+    private long added;
 
     DeadLetterWriter(
             QueueNode.Environment environment, Executor executor, HostMemory memory, TemporarySettings settings) {
@@ -64,103 +76,131 @@ final class DeadLetterWriter {
 
     /** The letter is written at the next tick, together with others. */
     void add(QueueInfo from, QueueMessage message, DeathReason reason) {
-        String exchange = from.options().deadLetterExchange();
-        Target target = exchange == null
-                ? new Target(from.options().deadLetterQueue(), null)
-                : new Target(exchange, new QueueConfig(from.name(), from.options()).host());
-        DeadLetter.of(from, message, reason, environment.nowMillis()).ifPresent(letter -> add(target, letter));
+        QueueOptions options = from.options();
+        String exchange = options.deadLetterExchange();
+        Target target = new Target(
+                exchange == null ? options.deadLetterQueue() : exchange,
+                exchange == null ? null : new QueueConfig(from.name(), options).host(),
+                DeadLetter.onlyDestination(options).orElse(null));
+        DeadLetter.of(from, message, reason, environment.nowMillis())
+                .ifPresent(letter -> lanes.computeIfAbsent(target, Lane::new).add(letter));
     }
 
-    private void add(Target queue, QueueMessage letter) {
-        Lane lane = byQueue.computeIfAbsent(queue, first -> new Lane());
-        if (lane.letters.isEmpty()) lane.progressTick = ticks;
-        lane.letters.add(letter);
-        memory.add(MemoryQueue.heapBytes(letter));
+    /** For a message whose publish was refused, and whose letter may therefore be left out if there is no room. */
+    void addRefused(QueueInfo from, QueueMessage message) {
+        if (memory.disk().hasRoom(message.sizeInBytes())) add(from, message, DeathReason.MAXLEN);
     }
 
     void tick() {
-        ticks++;
-        Map.copyOf(byQueue).forEach(this::writeNext);
+        List.copyOf(lanes.values()).forEach(Lane::advance);
+    }
+
+    private static boolean isCausedByMessage(Throwable failure) {
+        ErrorCode code = GrpcStatuses.refusal(failure).code();
+        return code == ErrorCode.INVALID_RECORD || code == ErrorCode.MESSAGE_TOO_LARGE;
     }
 
     boolean isIdle() {
-        return byQueue.isEmpty();
+        return lanes.isEmpty();
     }
 
-    private void writeNext(Target queue, Lane lane) {
-        if (lane.isWriting) return;
-        if (lane.dropped > 0 && ticks % settings.answerTicks() == 0) {
-            LOG.warn(
-                    "dropped {} dead letters of temporary queues for \"{}\": {}",
-                    lane.dropped,
-                    queue.name,
-                    lane.dropReason);
-            lane.dropped = 0;
+    /** The unwritten letters for one target. It is their only consumer. */
+    private final class Lane implements MemoryQueue.Effects<Target> {
+
+        private final Target target;
+        private final MemoryQueue<Target> letters;
+        private final String source;
+
+        /** The numbers of the copies go on after those of the target's earlier lanes. */
+        private final long firstNumber = added;
+
+        /** The ids of the letters that were tried and are not written. */
+        private final OffsetSet unfinished = new OffsetSet();
+
+        private long size;
+        private long countedBytes;
+        private long pausedUntilMillis;
+        private long warnFromMillis;
+
+        Lane(Target target) {
+            this.target = target;
+            source = UUID.nameUUIDFromBytes((id + " " + target).getBytes(StandardCharsets.UTF_8))
+                    .toString();
+            letters = new MemoryQueue<>(
+                    target.name, LETTERS, settings.deliveryBytesMax(), memory, this, environment.nowMillis());
+            letters.subscribe(target, ConsumeOptions.prefetch(ConsumeOptions.UNLIMITED), environment.nowMillis());
         }
-        if (lane.letters.isEmpty()) {
-            if (lane.dropped == 0) byQueue.remove(queue);
-            return;
+
+        void add(QueueMessage letter) {
+            letters.publish(List.of(letter), environment.nowMillis());
+            added++;
+            size++;
+            count();
         }
-        List<QueueMessage> batch = firstBatch(lane);
-        lane.isWriting = true;
-        publish(queue, batch)
-                .whenCompleteAsync((done, failure) -> written(queue, lane, batch.size(), failure), executor);
-    }
 
-    /** Halving a batch for an exchange would repeat the letters that were routed, so only a retriable failure fails it. */
-    private CompletionStage<?> publish(Target target, List<QueueMessage> batch) {
-        String host = target.host;
-        if (host == null) return environment.publish(target.name, batch);
-        return CompletableFuture.allOf(batch.stream()
-                .map(letter -> environment
-                        .exchanges()
-                        .routeDeadLetter(host, letter)
-                        .handle((routed, failure) -> {
-                            if (failure != null && isRetriable(GrpcStatuses.of(failure)))
-                                throw new CompletionException(failure);
-                            return letter;
-                        })
-                        .toCompletableFuture())
-                .toArray(CompletableFuture[]::new));
-    }
-
-    private static boolean isRetriable(Status status) {
-        return status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-    }
-
-    /** A large letter goes alone. */
-    private List<QueueMessage> firstBatch(Lane lane) {
-        List<QueueMessage> batch = new ArrayList<>();
-        long bytes = 0;
-        for (QueueMessage letter : lane.letters) {
-            bytes += MemoryQueue.heapBytes(letter);
-            if (!batch.isEmpty() && bytes > settings.deliveryBytesMax()) break;
-            batch.add(letter);
-            if (batch.size() == lane.batchLettersMax) break;
+        void advance() {
+            if (environment.nowMillis() >= pausedUntilMillis) letters.advance(environment.nowMillis());
+            count();
+            if (size == 0) lanes.remove(target);
         }
-        return batch;
-    }
 
-    private void written(Target queue, Lane lane, int count, @Nullable Throwable failure) {
-        lane.isWriting = false;
-        if (failure == null) {
-            lane.progressTick = ticks;
-            lane.batchLettersMax = Math.min(Integer.MAX_VALUE, 2 * lane.batchLettersMax);
-        } else {
-            Status status = GrpcStatuses.of(failure);
-            boolean isRetriable = isRetriable(status);
-            if (isRetriable && ticks - lane.progressTick <= settings.answerTicks()) return;
-            if (!isRetriable) lane.progressTick = ticks;
-            boolean concernsAllLetters = isRetriable || status.getCode() == Status.Code.NOT_FOUND;
-            if (count > 1 && !concernsAllLetters) {
-                lane.batchLettersMax = count / 2;
-                writeNext(queue, lane);
+        /** Each letter is a call of its own, so that a refused one fails no other. */
+        @Override
+        public void deliver(Target consumer, List<QueueDelivery> batch) {
+            Map<Long, CompletableFuture<@Nullable Throwable>> failures = new LinkedHashMap<>();
+            for (QueueDelivery letter : batch) {
+                unfinished.add(letter.id());
+                CopyId copy = new CopyId(source, firstNumber + letter.id(), firstNumber + unfinished.first());
+                failures.put(
+                        letter.id(),
+                        completedFuture(letter.message().asCopy(copy))
+                                .thenCompose(this::publish)
+                                .<@Nullable Throwable>handle((written, failure) -> failure));
+            }
+            CompletableFuture.allOf(failures.values().toArray(CompletableFuture[]::new))
+                    .thenRunAsync(
+                            () -> {
+                                failures.forEach((letter, failure) -> settle(letter, failure.join()));
+                                letters.written(target);
+                                advance();
+                            },
+                            executor);
+        }
+
+        @Override
+        public void deadLetter(QueueMessage message, DeathReason reason) {
+            throw new IllegalStateException("a dead letter has no expiry and no delivery limit");
+        }
+
+        private CompletionStage<?> publish(QueueMessage letter) {
+            return target.host == null
+                    ? environment.publish(target.name, List.of(letter))
+                    : environment.exchanges().routeDeadLetter(target.host, letter);
+        }
+
+        /** Later letters pass one that has failed, unless they would fail too. */
+        private void settle(long letter, @Nullable Throwable failure) {
+            long now = environment.nowMillis();
+            if (failure == null) {
+                letters.settle(target, List.of(letter), Outcome.ACK, now);
+                unfinished.remove(letter);
+                size--;
                 return;
             }
-            lane.dropped += count;
-            lane.dropReason = String.valueOf(status.getDescription());
+            boolean concernsAll = target.onlyQueue != null && !isCausedByMessage(failure);
+            letters.settle(target, List.of(letter), concernsAll ? Outcome.RELEASE : Outcome.REQUEUE, now);
+            if (concernsAll) pausedUntilMillis = now + RETRY_MILLIS;
+            if (now < warnFromMillis) return;
+            warnFromMillis = now + WARNING_INTERVAL_MILLIS;
+            LOG.warn(
+                    "dead letters for \"{}\" cannot be written now, and wait: {}",
+                    Objects.requireNonNullElse(target.onlyQueue, target.name),
+                    GrpcStatuses.refusal(failure).message());
         }
-        for (int i = 0; i < count; i++) memory.add(-MemoryQueue.heapBytes(lane.letters.remove()));
-        if (!lane.letters.isEmpty()) writeNext(queue, lane);
+
+        private void count() {
+            memory.add(letters.bytes() - countedBytes);
+            countedBytes = letters.bytes();
+        }
     }
 }

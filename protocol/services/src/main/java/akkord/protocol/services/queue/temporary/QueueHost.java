@@ -9,11 +9,13 @@ import akkord.protocol.domain.Reason;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.QueueFrame;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.DeathReason;
 import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.SeenCopies;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -29,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -107,7 +110,7 @@ final class QueueHost {
     QueueInfo create(String name, QueueOptions options, Owner declarer) {
         Hosted hosted = new Hosted(
                 new QueueInfo(name, "", options), options.kind() == QueueOptions.Kind.EXCLUSIVE ? declarer : null);
-        memory.check(0, hosted.fixedBytes);
+        memory.check(hosted.fixedBytes);
         queues.put(name, hosted);
         if (hosted.owner != null) hosted.owner.queues.add(hosted);
         afterChange(hosted);
@@ -238,18 +241,20 @@ final class QueueHost {
         List<QueueMessage> messages =
                 request.getMessagesList().stream().map(QueueProtos::message).toList();
         long bytes = messages.stream().mapToLong(MemoryQueue::heapBytes).sum();
-        if (hosted.queue.bytes() + bytes > settings.queueBytesMax())
+        Optional<CopyId> copy = request.getCopyId().isEmpty() ? Optional.empty() : CopyId.parse(request.getCopyId());
+        if (copy.filter(hosted.copies::contains).isPresent()) return;
+        if (!memory.hasRoom(hosted.queue.bytes(), bytes))
             throw hosted.refusal(
                     Condition.QUEUE_OUT_OF_MEMORY,
-                    "is full: a temporary queue holds at most " + settings.queueBytesMax()
-                            + " bytes (akkord.temporary-queues.queue-size-max)");
-        memory.check(hosted.queue.bytes(), bytes);
-        hosted.queue.publish(messages, clock.getAsLong());
+                    "is full: its node has neither memory for it (akkord.temporary-queues.queue-size-max) nor disk space (akkord.exchanges.disk-free-min)");
+        if (request.getDryRun()) hosted.queue.check(messages);
+        else hosted.queue.publish(messages, clock.getAsLong());
+        copy.ifPresent(hosted.copies::add);
     }
 
     private void subscribe(Hosted hosted, ConsumerKey key, QueueFrame request) {
         if (key.session.queueByConsumer.containsKey(key.number)) throw malformed(request);
-        memory.check(0, CONSUMER_BYTES);
+        memory.check(CONSUMER_BYTES);
         hosted.queue.subscribe(
                 key,
                 new ConsumeOptions(
@@ -279,6 +284,7 @@ final class QueueHost {
         byWakeTime.remove(hosted);
         if (hosted.owner != null) hosted.owner.queues.remove(hosted);
         memory.add(-hosted.countedBytes);
+        hosted.queue.close();
         if (hosted.isBound) onBoundDeleted.accept(hosted.id);
         Refusal why =
                 hosted.refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, reason).refusal();
@@ -333,6 +339,7 @@ final class QueueHost {
         final QueueInfo info;
         final @Nullable Owner owner;
         final MemoryQueue<ConsumerKey> queue;
+        final SeenCopies copies = new SeenCopies();
         final long fixedBytes;
         long countedBytes;
         long wakeMillis = MessageTerms.NEVER;
@@ -343,7 +350,7 @@ final class QueueHost {
             this.info = info;
             this.owner = owner;
             this.queue = new MemoryQueue<>(
-                    info.name(), info.options(), settings.deliveryBytesMax(), this, clock.getAsLong());
+                    info.name(), info.options(), settings.deliveryBytesMax(), memory, this, clock.getAsLong());
             this.fixedBytes = QUEUE_BYTES
                     + 2L * QueueProtos.summary(info).getSerializedSize()
                     + ARGUMENT_BYTES * info.options().arguments().size();

@@ -84,12 +84,12 @@ final class QueueNode implements Nodes {
     private boolean isTicking;
     private long ticks;
 
-    QueueNode(int self, Environment environment, TemporarySettings settings, MemoryBudget memory) {
+    QueueNode(int self, Environment environment, TemporarySettings settings, MemoryBudget memory, SpillFile disk) {
         this.self = self;
         this.environment = environment;
         this.settings = settings;
         this.memory = memory;
-        HostMemory counted = new HostMemory(memory, settings.smallQueueBytesMax());
+        HostMemory counted = new HostMemory(memory, settings, disk);
         deadLetters = new DeadLetterWriter(environment, this::execute, counted, settings);
         host = new QueueHost(
                 settings,
@@ -202,6 +202,10 @@ final class QueueNode implements Nodes {
 
     QueueHost host() {
         return host;
+    }
+
+    DeadLetterWriter deadLetters() {
+        return deadLetters;
     }
 
     QueueRoutes routes() {

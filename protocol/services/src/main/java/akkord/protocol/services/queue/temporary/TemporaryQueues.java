@@ -8,11 +8,16 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.v1.QueueFramesPart;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.partition.LogFolders;
 import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.services.queue.ExchangeAccess;
+import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import com.google.common.base.Suppliers;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +36,7 @@ public final class TemporaryQueues {
             int nodeId,
             PeerPorts peers,
             MetadataCache metadata,
+            LogFolders folders,
             Supplier<Queues> durable,
             Supplier<ExchangeAccess> exchanges) {
         this.metadata = metadata;
@@ -38,10 +44,26 @@ public final class TemporaryQueues {
         TemporarySettings settings =
                 TemporarySettings.from(peers.system().settings().config());
         environment = new NodeEnvironment(peers, metadata, Suppliers.memoize(durable::get), exchanges, settings);
-        node = new QueueNode(nodeId, environment, settings, NodeMemory.of(peers.system()));
+        SpillFile disk = new SpillFile(
+                () -> emptiest(folders), peers.system().settings().config().getBytes("akkord.exchanges.disk-free-min"));
+        node = new QueueNode(nodeId, environment, settings, NodeMemory.of(peers.system()), disk);
+        atStop(peers.system(), CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), disk::close);
         atStop(peers.system(), CoordinatedShutdown.PhaseServiceUnbind(), node::stop);
         // The doors have settled their clients' messages by then.
         atStop(peers.system(), CoordinatedShutdown.PhaseServiceStop(), node::disconnect);
+    }
+
+    private static Path emptiest(LogFolders folders) {
+        return folders.all().stream()
+                .max(Comparator.comparingLong(folder ->
+                        folder.failure() == null ? folder.path().toFile().getUsableSpace() : -1))
+                .orElseThrow()
+                .path();
+    }
+
+    /** Makes a dead letter of a message that a full durable queue has refused. It waits on this node until it is written. */
+    public void deadLetterRefused(QueueInfo queue, QueueMessage message) {
+        node.execute(() -> node.deadLetters().addRefused(queue, message));
     }
 
     private void atStop(ActorSystem<?> system, String phase, Runnable task) {

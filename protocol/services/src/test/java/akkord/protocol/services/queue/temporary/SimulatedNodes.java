@@ -11,6 +11,7 @@ import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.QueueNode.Channel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +40,10 @@ final class SimulatedNodes {
 
     final Set<String> durableNames = new HashSet<>();
     long nowMillis = 1_000_000;
+
+    /** Shared by the nodes. Its file has no name once it is open. */
+    final SpillFile disk;
+
     long framesSent;
 
     private final Random random;
@@ -56,6 +61,11 @@ final class SimulatedNodes {
     private record Stream(int from, int to, Channel requests, Channel responses) {}
 
     SimulatedNodes(long seed) {
+        this(seed, 0);
+    }
+
+    SimulatedNodes(long seed, long freeBytesMin) {
+        disk = new SpillFile(() -> Path.of(System.getProperty("java.io.tmpdir")), freeBytesMin);
         random = new Random(seed);
         for (int id = 1; id <= 3; id++) start(id);
     }
@@ -157,7 +167,7 @@ final class SimulatedNodes {
         images.put(id, new NodeImage(id, "run-" + ++incarnations, "host", 1, 2, 3, null, "test", NodeStatus.UP));
         MemoryBudget memory =
                 new MemoryBudget(new MemoryLimits(4 * POOL_BYTES, POOL_BYTES, 1, 1), Runnable::run, () -> 0);
-        nodes.put(id, new QueueNode(id, new Surroundings(id, lane(id)), SETTINGS, memory));
+        nodes.put(id, new QueueNode(id, new Surroundings(id, lane(id)), SETTINGS, memory, disk));
     }
 
     private Lane lane(int node) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.exchange.Instance;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.Outcome;
@@ -20,6 +20,7 @@ import akkord.protocol.services.queue.Queues.Precondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The rules of one temporary queue, used from another node than its own. */
@@ -175,13 +176,14 @@ class TemporaryDeliveryTest extends QueueCalls {
                         + Deaths.of(letter.headers()).get(0).reason());
             return CompletableFuture.completedFuture(null);
         };
-        nodes.pass(100);
+        nodes.pass(1_000);
+
         assertThat(letters).containsExactly("dead a maxlen", "dead b rejected", "dead c expired");
         assertThat(nodes.held(1, Pool.TEMPORARY_QUEUES)).isEqualTo(empty);
     }
 
     @Test
-    void onlyTheRefusedDeadLettersOfABatchAreDropped() {
+    void aRefusedDeadLetterWaitsAndLetsTheOthersPass() {
         List<String> letters = new ArrayList<>();
         nodes.durable = (queue, messages) -> {
             List<String> bodies = messages.stream()
@@ -197,18 +199,39 @@ class TemporaryDeliveryTest extends QueueCalls {
         publish(client, "a", "b", "bad", "c", "d", "e", "bad", "bad", "f");
         nodes.pass(100);
         assertThat(letters).containsExactly("a", "b", "c", "d", "e", "f");
+        nodes.durable = (queue, messages) -> CompletableFuture.completedFuture(
+                letters.add(messages.get(0).body().toStringUtf8()));
+        nodes.pass(1_000);
+        assertThat(letters).endsWith("f", "bad", "bad", "bad");
         assertThat(nodes.held(1, Pool.TEMPORARY_QUEUES)).isEqualTo(empty);
     }
 
     @Test
-    void deadLettersForAMissingQueueAreDropped() {
+    void deadLettersForAMissingQueueWaitOnTheDiskAndKeepTheirOrder() {
         nodes.durable =
                 (queue, messages) -> CompletableFuture.failedFuture(new RefusedException(QueueHost.unknown(queue)));
         Queues client = declared(temporary().lengthMax(0).deadLetterQueue("missing"));
-        long empty = nodes.held(1, Pool.TEMPORARY_QUEUES);
-        publish(client, "a");
-        nodes.pass(100);
-        assertThat(nodes.held(1, Pool.TEMPORARY_QUEUES)).isEqualTo(empty);
+        List<String> bodies = publishMany(client, 3_000);
+        nodes.pass(60_000);
+        List<String> letters = new ArrayList<>();
+
+        nodes.durable = (queue, messages) -> CompletableFuture.completedFuture(
+                letters.add(messages.get(0).body().toStringUtf8()));
+        nodes.pass(1_000);
+
+        assertThat(letters).isEqualTo(bodies);
+        assertThat(nodes.disk.sizeBytes()).isZero();
+    }
+
+    @Test
+    void aQueueTakesARepeatedDeadLetterOnce() {
+        Queues client = declared(temporary());
+
+        for (long number : List.of(1L, 1L, 2L))
+            nodes.await(
+                    client.publish("q", List.of(message("letter " + number).asCopy(new CopyId("source", number, 0)))));
+
+        assertThat(consume(client, 5).bodies()).containsExactly("letter 1", "letter 2");
     }
 
     @Test
@@ -296,36 +319,110 @@ class TemporaryDeliveryTest extends QueueCalls {
     }
 
     @Test
-    void largeQueuesAreBoundedAndLeaveRoomForSmallOnes() {
+    void aQueueHoldsManyTimesTheMemoryOfItsNodeAndKeepsItsOrder() {
         Queues client = declared(temporary());
-        List<QueueMessage> large = List.of(message("x".repeat(250 << 10)));
-        for (String name : List.of("other", "replies"))
-            nodes.await(nodes.connect(1).declare(name, temporary().build()));
-        nodes.await(client.publish("q", large));
-        nodes.await(client.publish("q", large));
+        List<String> bodies = publishMany(client, 8_000);
+        assertThat(nodes.held(1, Pool.TEMPORARY_QUEUES)).isLessThan(SimulatedNodes.POOL_BYTES * 3 / 4);
+        assertThat(counts().ready()).isEqualTo(8_000);
+        assertThat(nodes.await(client.browse("q", 7_000, 2)))
+                .map(QueueCalls::body)
+                .isEqualTo(bodies.subList(7_000, 7_002));
 
-        assertRefused(client.publish("q", large), ErrorCode.POLICY_VIOLATION, "queue-size-max");
-        nodes.await(client.publish("other", large));
-        assertRefused(client.publish("other", large), ErrorCode.LEADER_NOT_AVAILABLE, "used up");
-        assertRefused(
-                client.publish("other", List.of(message("x".repeat(600 << 10)))),
-                ErrorCode.MESSAGE_TOO_LARGE,
-                "at most");
-        nodes.await(client.publish("replies", List.of(message("still fits"))));
+        Inbox hoarder = consume(client, ConsumeOptions.UNLIMITED);
+        assertThat(hoarder.bodies()).hasSizeGreaterThan(1_000);
+        assertThat(nodes.held(1, Pool.TEMPORARY_QUEUES)).isLessThan(SimulatedNodes.POOL_BYTES);
+        nodes.await(hoarder.subscription.close());
+
+        assertThat(drain(client)).isEqualTo(bodies);
+        assertThat(nodes.disk.sizeBytes()).isZero();
     }
 
     @Test
-    void aBoundQueueIsFullWhenBacklogsHaveTakenTheMemoryOfItsNode() {
+    void messagesOnTheDiskKeepTheirPriorityDelayAndExpiryAndCountForTheMaximumLength() {
+        Queues client = declared(temporary().priorityMax(1).lengthMax(2_000));
+        List<String> bodies = publishMany(client, 2_500);
+        String large = "x".repeat(300 << 10);
+        nodes.await(client.publish("q", List.of(message("late" + large, of(MessageHeaders.DELAY, "20000")))));
+        nodes.await(client.publish("q", List.of(message("brief" + large, of(MessageHeaders.TTL, "100")))));
+        nodes.await(client.publish("q", List.of(message("high" + large, of(MessageHeaders.PRIORITY, "1")))));
+        nodes.pass(19_900);
+
+        List<String> got = drain(client);
+        assertThat(got.get(0)).startsWith("high");
+        assertThat(got.subList(1, got.size())).isEqualTo(bodies.subList(502, 2_500));
+        nodes.pass(200);
+        assertThat(drain(client)).containsExactly("late" + large);
+    }
+
+    @Test
+    void aPurgeAndADeletionFreeTheDisk() {
+        Queues client = declared(temporary());
+        publishMany(client, 2_000);
+        assertThat(nodes.await(client.purge("q"))).isEqualTo(2_000);
+        assertThat(nodes.disk.sizeBytes()).isZero();
+        publishMany(client, 2_000);
+        consume(client, 1_000).bodies();
+
+        nodes.await(client.delete("q"));
+
+        assertThat(nodes.disk.sizeBytes()).isZero();
+        assertThat(nodes.held(1, Pool.TEMPORARY_QUEUES)).isZero();
+    }
+
+    @Test
+    void aDelayQueueOutlivesItsMessages() {
+        List<QueueMessage> letters = new ArrayList<>();
+        nodes.durable = (queue, messages) -> CompletableFuture.completedFuture(letters.addAll(messages));
+        Queues client =
+                declared(temporary().ttlMillis(1_000).unusedMillis(2_000).deadLetterQueue("work"));
+        nodes.pass(1_900);
+
+        publish(client, "job");
+        nodes.pass(1_300);
+
+        assertThat(letters).hasSize(1);
+        assertThat(nodes.holders("q")).isEmpty();
+    }
+
+    /** Of 1 kB each. */
+    private List<String> publishMany(Queues client, int count) {
+        List<String> bodies = IntStream.range(0, count)
+                .mapToObj(number -> number + "x".repeat(1_000))
+                .toList();
+        for (int from = 0; from < count; from += 100)
+            publish(client, bodies.subList(from, from + 100).toArray(String[]::new));
+        return bodies;
+    }
+
+    /** Acknowledges the ready messages, and returns their bodies. */
+    private List<String> drain(Queues client) {
+        Inbox inbox = consume(client, 200);
+        nodes.settle();
+        for (int settled = 0; settled < inbox.deliveries.size(); ) {
+            List<Long> ids = inbox.deliveries.stream()
+                    .skip(settled)
+                    .map(QueueDelivery::id)
+                    .toList();
+            nodes.await(inbox.subscription.settle(ids, Outcome.ACK));
+            settled += ids.size();
+        }
+        nodes.await(inbox.subscription.close());
+        return inbox.bodies();
+    }
+
+    @Test
+    void aLargeQueueIsFullWhenTheDiskIsAndLeavesRoomForSmallOnes() {
+        nodes = new SimulatedNodes(1, Long.MAX_VALUE);
+        Queues client = declared(temporary());
+        nodes.await(nodes.connect(1).declare("replies", temporary().build()));
         List<QueueMessage> large = List.of(message("x".repeat(250 << 10)));
-        ConnectionAccess client = nodes.connect(2);
-        for (String name : List.of("first", "second", "third", "bound"))
-            nodes.await(nodes.connect(1).declare(name, temporary().build()));
-        for (String name : List.of("first", "second", "third")) nodes.await(client.publish(name, large));
+        nodes.await(client.publish("q", large));
+        nodes.await(client.publish("q", large));
 
-        Instance bound = nodes.await(client.instanceToBind("bound"));
-
-        assertRefused(client.publish("bound", bound, large), ErrorCode.POLICY_VIOLATION, "is full");
-        nodes.await(client.publish("bound", bound, List.of(message("still fits"))));
+        assertRefused(client.publish("q", large), ErrorCode.POLICY_VIOLATION, "disk space");
+        assertRefused(
+                client.publish("q", List.of(message("x".repeat(600 << 10)))), ErrorCode.MESSAGE_TOO_LARGE, "at most");
+        nodes.await(client.publish("replies", List.of(message("still fits"))));
     }
 
     @Test

@@ -43,6 +43,11 @@ final class QueueHeaders {
                 && exclusive == wasExclusive
                 && autoDelete == base.autoDelete()) return base;
         QueueOptions options = QueueArguments.withLifetime(base, durable, exclusive, autoDelete);
+        // Spring's relay declares an auto-delete queue for each browser, and only one that asks to be durable is worth
+        // a topic.
+        boolean staysInMemory =
+                base.autoDelete() && wasDurable ? base.kind() == Kind.TEMPORARY : frame.header("durable") == null;
+        if (autoDelete && options.kind() == Kind.DURABLE && staysInMemory) options = QueueArguments.inMemory(options);
         if (arguments.containsKey(EXCHANGE)) options = withoutDeadLetterQueue(options);
         // A routing key without an exchange names the queue for dead letters.
         else if (base.deadLetterExchange() == null && arguments.remove(KEY) instanceof String queue)

@@ -12,6 +12,7 @@ import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.UnusedQueue;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueMessage;
@@ -27,7 +28,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages and consumers of one temporary queue. The owner calls {@link #advance} before and after each change, and at {@link
+ * The messages and consumers of one temporary queue. Messages for which its owner has no memory wait on the disk.
+ * The owner calls {@link #advance} before and after each change, and at {@link
  * #wakeMillis}. A refused change throws a {@link RefusedException} and changes nothing. Times are milliseconds since 1970.
  *
  * @param <C> identifies a consumer
@@ -35,12 +37,27 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryQueue<C> {
 
     /** The objects and index entries of a message, and of each of its headers. */
-    private static final long MESSAGE_BYTES = 320;
+    static final long MESSAGE_BYTES = 320;
 
     private static final long HEADER_BYTES = 144;
 
     /** A consumer whose socket takes longer for a delivery no longer holds back those of a lower priority. */
     private static final long WRITE_AWAITED_MILLIS = 1_000;
+
+    /** So many messages from the disk can be with consumers even if the node has no memory, so that every queue can be emptied. */
+    private static final int LOADED_MIN = 100;
+
+    /** Where a node's queues keep their messages. */
+    public interface Storage {
+
+        /** Whether a queue that takes {@code queueBytes} of heap may keep a message of {@code moreBytes} there too. */
+        boolean fitsInMemory(long queueBytes, long moreBytes);
+
+        /** Whether there is heap to track another message that stays on the disk while a consumer holds it. */
+        boolean canTrackMore();
+
+        Disk disk();
+    }
 
     /** The requests of a queue to its owner. */
     public interface Effects<C> {
@@ -73,7 +90,9 @@ public final class MemoryQueue<C> {
     private final QueueOptions options;
     private final long deliveryBytesMax;
     private final Effects<C> effects;
+    private final Storage storage;
     private final WaitingMessages waiting = new WaitingMessages();
+    private final SpilledMessages spilled;
     /** Oldest first. */
     private final Map<C, Consumer> consumers = new LinkedHashMap<>();
     /** The consumers that can take a message now, the one whose turn it is first. */
@@ -90,13 +109,26 @@ public final class MemoryQueue<C> {
     private long usedMillis;
     private long bytes;
     private long held;
+    private long nextId;
+
+    /** The messages that have left their line on the disk, and are still in the queue. */
+    private long loaded;
+
     private long published;
     private long delivered;
     private long acknowledged;
     private long dead;
 
     /** @param deliveryBytesMax a delivery or a browsed page ends with the message that reaches this size */
-    public MemoryQueue(String name, QueueOptions options, long deliveryBytesMax, Effects<C> effects, long nowMillis) {
+    public MemoryQueue(
+            String name,
+            QueueOptions options,
+            long deliveryBytesMax,
+            Storage storage,
+            Effects<C> effects,
+            long nowMillis) {
+        this.storage = storage;
+        this.spilled = new SpilledMessages(storage.disk(), options);
         this.name = name;
         this.options = options;
         this.deliveryBytesMax = deliveryBytesMax;
@@ -111,29 +143,43 @@ public final class MemoryQueue<C> {
                 + HEADER_BYTES * message.headers().size();
     }
 
-    /** Stores all messages or none. */
-    public void publish(List<QueueMessage> messages, long nowMillis) {
+    /** Throws if {@link #publish} would refuse the messages. */
+    public void check(List<QueueMessage> messages) {
         for (QueueMessage message : messages)
             MessageHeaders.problem(message.headers()).ifPresent(problem -> {
                 throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
             });
-        if (options.rejectsWhenFull() && exceedsLimits(messages.size(), QueueMessage.bodyBytes(messages))) {
-            if (options.overflow() == QueueOptions.Overflow.REJECT_PUBLISH_DLX)
-                messages.forEach(refused -> effects.deadLetter(refused, DeathReason.MAXLEN));
+        if (options.rejectsWhenFull() && exceedsLimits(messages.size(), QueueMessage.bodyBytes(messages)))
             throw new RefusedException(
                     Condition.QUEUE_AT_MAXIMUM_LENGTH,
                     "queue \"" + name + "\" is full: it takes at most " + options.capacityText());
+    }
+
+    /** Stores all messages or none. */
+    public void publish(List<QueueMessage> messages, long nowMillis) {
+        try {
+            check(messages);
+        } catch (RefusedException refused) {
+            if (options.overflow() == QueueOptions.Overflow.REJECT_PUBLISH_DLX
+                    && refused.refusal().condition() == Condition.QUEUE_AT_MAXIMUM_LENGTH)
+                messages.forEach(message -> effects.deadLetter(message, DeathReason.MAXLEN));
+            throw refused;
         }
-        for (QueueMessage message : messages) {
-            StoredMessage stored = new StoredMessage(
-                    published++,
-                    nowMillis,
-                    message,
-                    MessageTerms.of(message.headers(), nowMillis, options),
-                    listening > 0);
-            bytes += stored.bytes;
-            waiting.add(stored, nowMillis);
-        }
+        for (QueueMessage message : messages) store(message, nowMillis, nowMillis);
+        published += messages.size();
+    }
+
+    /** A message stays in memory if the disk fails. */
+    private void store(QueueMessage message, long timestampMillis, long nowMillis) {
+        MessageTerms terms = MessageTerms.of(message.headers(), timestampMillis, options);
+        long expiresMillis = terms.expiresMillis() == MessageTerms.UNLESS_TAKEN
+                ? MessageTerms.takenByMillis(terms.dueMillis(), listening > 0, nowMillis)
+                : terms.expiresMillis();
+        StoredMessage stored = new StoredMessage(
+                new QueueDelivery(nextId++, timestampMillis, false, 0, message), terms, expiresMillis, null);
+        if (!storage.fitsInMemory(bytes, stored.bytes) && spilled.add(stored, nowMillis)) return;
+        bytes += stored.bytes;
+        waiting.add(stored, nowMillis);
     }
 
     /** Consumers that only pull or have been stopped do not hinder an exclusive one. */
@@ -169,7 +215,7 @@ public final class MemoryQueue<C> {
 
     public Optional<QueueDelivery> pull(C key, long nowMillis) {
         usedMillis = nowMillis;
-        return Optional.ofNullable(handNext(key, consumer(key)));
+        return Optional.ofNullable(handNext(key, consumer(key), nowMillis));
     }
 
     public void settle(C key, List<Long> ids, Outcome outcome, long nowMillis) {
@@ -201,19 +247,31 @@ public final class MemoryQueue<C> {
     }
 
     /** Removes the ready and delayed messages, and returns their number. */
-    public int purge() {
+    public long purge() {
+        long onDisk = spilled.readyCount() + spilled.delayedCount();
+        spilled.clear();
         List<StoredMessage> all = waiting.takeAll();
-        for (StoredMessage message : all) bytes -= message.bytes;
-        return all.size();
+        all.forEach(this::forget);
+        return onDisk + all.size();
+    }
+
+    /** Frees the disk space of a deleted queue. */
+    public void close() {
+        purge();
+        for (Consumer consumer : consumers.values()) consumer.held.values().forEach(this::forget);
     }
 
     public List<QueueDelivery> browse(long fromId, long countMax) {
         List<QueueDelivery> page = new ArrayList<>();
         long pageBytes = 0;
-        for (StoredMessage message : waiting.readyFrom(fromId)) {
-            if (page.size() >= countMax || pageBytes >= deliveryBytesMax) break;
-            page.add(message.delivery());
-            pageBytes += message.bytes;
+        for (long id = fromId; page.size() < countMax && pageBytes < deliveryBytesMax; ) {
+            StoredMessage inMemory = waiting.ceiling(id);
+            QueueDelivery next = spilled.ceiling(id);
+            if (inMemory != null && (next == null || inMemory.id < next.id())) next = inMemory.delivery();
+            if (next == null) break;
+            page.add(next);
+            pageBytes += heapBytes(next.message());
+            id = next.id() + 1;
         }
         return page;
     }
@@ -225,23 +283,37 @@ public final class MemoryQueue<C> {
 
     /** Applies delays and expiry, delivers, and then enforces the maximum length. */
     public void advance(long nowMillis) {
+        for (StoredMessage next = spilled.takeAlmostDue(nowMillis);
+                next != null;
+                next = spilled.takeAlmostDue(nowMillis)) {
+            store(count(next).delivery().message(), next.timestampMillis, nowMillis);
+            forget(next);
+        }
+        expireSpilled(nowMillis);
         for (StoredMessage next = waiting.takeExpired(nowMillis); next != null; next = waiting.takeExpired(nowMillis))
             deadLetter(next, DeathReason.EXPIRED);
         waiting.promoteDue(nowMillis);
         awaitedUntilMillis = MessageTerms.NEVER;
-        if (waiting.readyCount() > 0 && !available.isEmpty()) dispatch(nowMillis);
+        if (readyCount() > 0 && !available.isEmpty()) dispatch(nowMillis);
         if (options.overflow() == QueueOptions.Overflow.DROP_HEAD)
-            while (exceedsLimits(0, 0)) deadLetter(waiting.takeOldest(), DeathReason.MAXLEN);
+            while (exceedsLimits(0, 0)) {
+                StoredMessage onDisk = spilled.takeOldest(waiting.firstReadyId());
+                deadLetter(onDisk == null ? waiting.takeOldest() : count(onDisk), DeathReason.MAXLEN);
+            }
     }
 
     /** Whether the queue is to be deleted, because its last consumer has gone or it was unused for too long. */
     public boolean isAbandoned(long nowMillis) {
-        return isLeftByConsumers || nowMillis >= unusedUntilMillis();
+        if (isLeftByConsumers) return true;
+        long nextExpiryMillis = Math.min(waiting.nextExpiryMillis(), spilled.nextExpiryMillis());
+        return nowMillis >= unusedUntilMillis() && UnusedQueue.isDue(options, usedMillis, nextExpiryMillis, nowMillis);
     }
 
     /** When time alone changes the queue next; {@link MessageTerms#NEVER} if it will not. */
     public long wakeMillis() {
-        return Math.min(Math.min(waiting.nextChangeMillis(), awaitedUntilMillis), unusedUntilMillis());
+        return Math.min(
+                Math.min(waiting.nextChangeMillis(), spilled.nextChangeMillis()),
+                Math.min(awaitedUntilMillis, unusedUntilMillis()));
     }
 
     /** The heap of all messages, including the held ones. */
@@ -255,9 +327,9 @@ public final class MemoryQueue<C> {
 
     public QueueCounts counts() {
         return new QueueCounts(
-                waiting.readyCount(),
+                readyCount(),
                 held,
-                waiting.delayedCount(),
+                waiting.delayedCount() + spilled.delayedCount(),
                 0,
                 listening,
                 0,
@@ -273,8 +345,9 @@ public final class MemoryQueue<C> {
     }
 
     private boolean exceedsLimits(int more, long moreBytes) {
-        return (options.lengthMax() != NONE && (long) waiting.readyCount() + more > options.lengthMax())
-                || (options.bytesMax() != NONE && waiting.readyBodyBytes() + moreBytes > options.bytesMax());
+        return (options.lengthMax() != NONE && readyCount() + more > options.lengthMax())
+                || (options.bytesMax() != NONE
+                        && waiting.readyBodyBytes() + spilled.readyBodyBytes() + moreBytes > options.bytesMax());
     }
 
     /** Hands out one message at a time, round robin, and sends each consumer its share as one delivery. */
@@ -282,11 +355,11 @@ public final class MemoryQueue<C> {
         Optional<C> single = options.singleActiveConsumer() ? activeConsumer() : Optional.empty();
         Map<C, Share> shares = new LinkedHashMap<>();
         List<C> unserved = new ArrayList<>(0);
-        while (waiting.readyCount() > 0 && !available.isEmpty()) {
+        while (readyCount() > 0 && !available.isEmpty()) {
             C key = single.isPresent() ? single.get() : nextInTurn(unserved, nowMillis);
             if (key == null || !available.remove(key)) break;
             Consumer consumer = consumer(key);
-            QueueDelivery next = handNext(key, consumer);
+            QueueDelivery next = handNext(key, consumer, nowMillis);
             if (next == null) {
                 unserved.add(key);
                 continue;
@@ -339,8 +412,13 @@ public final class MemoryQueue<C> {
     }
 
     /** Null if no message is ready that the consumer has not skipped. */
-    private @Nullable QueueDelivery handNext(C key, Consumer consumer) {
+    private @Nullable QueueDelivery handNext(C key, Consumer consumer, long nowMillis) {
+        expireSpilled(nowMillis);
         StoredMessage message = waiting.takeNext(consumer.skipped);
+        if (spilled.hasNextBefore(message)) {
+            if (message != null) waiting.add(message, Long.MAX_VALUE);
+            message = loaded < LOADED_MIN || storage.canTrackMore() ? count(spilled.takeNext()) : null;
+        }
         if (message == null) return null;
         QueueDelivery delivery = message.delivery();
         consumer.held.put(message.id, message);
@@ -356,7 +434,7 @@ public final class MemoryQueue<C> {
         message.wasDelivered |= outcome != Outcome.SKIP;
         switch (outcome) {
             case ACK -> {
-                bytes -= message.bytes;
+                forget(message);
                 acknowledged++;
             }
             case REJECT -> deadLetter(message, DeathReason.REJECTED);
@@ -380,9 +458,32 @@ public final class MemoryQueue<C> {
     }
 
     private void deadLetter(StoredMessage message, DeathReason reason) {
-        bytes -= message.bytes;
         dead++;
-        effects.deadLetter(message.message, reason);
+        effects.deadLetter(message.delivery().message(), reason);
+        forget(message);
+    }
+
+    private void expireSpilled(long nowMillis) {
+        for (StoredMessage next = spilled.takeExpired(nowMillis); next != null; next = spilled.takeExpired(nowMillis))
+            deadLetter(count(next), DeathReason.EXPIRED);
+    }
+
+    /** Counts a message that has left its line on the disk. */
+    private StoredMessage count(StoredMessage fromDisk) {
+        bytes += fromDisk.bytes;
+        loaded++;
+        return fromDisk;
+    }
+
+    private void forget(StoredMessage message) {
+        bytes -= message.bytes;
+        if (message.place == null) return;
+        loaded--;
+        message.place.free();
+    }
+
+    private long readyCount() {
+        return waiting.readyCount() + spilled.readyCount();
     }
 
     private void updateAvailability(C key, Consumer consumer) {

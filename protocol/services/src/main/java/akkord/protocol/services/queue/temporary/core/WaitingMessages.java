@@ -5,6 +5,7 @@ import akkord.protocol.queue.MessageTerms;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -89,8 +90,15 @@ final class WaitingMessages {
         return all;
     }
 
-    Iterable<StoredMessage> readyFrom(long id) {
-        return ready.tailMap(id, true).values();
+    /** The ready message with the lowest id that is at least {@code id}. */
+    @Nullable
+    StoredMessage ceiling(long id) {
+        Map.Entry<Long, StoredMessage> found = ready.ceilingEntry(id);
+        return found == null ? null : found.getValue();
+    }
+
+    long nextExpiryMillis() {
+        return expiring.isEmpty() ? MessageTerms.NEVER : expiring.first().expiresMillis;
     }
 
     int readyCount() {
@@ -114,7 +122,7 @@ final class WaitingMessages {
 
     private void addReady(StoredMessage message) {
         ready.put(message.id, message);
-        readyBodyBytes += message.message.body().size();
+        readyBodyBytes += message.bodyBytes;
         if (readyIds != null) readyIds.add(message.id);
         if (message.priority > 0) urgent.add(message);
     }
@@ -123,7 +131,7 @@ final class WaitingMessages {
         if (readyIds != null) readyIds.remove(message.id);
         if (ready.remove(message.id) == null) delayed.remove(message);
         else {
-            readyBodyBytes -= message.message.body().size();
+            readyBodyBytes -= message.bodyBytes;
             if (message.priority > 0) urgent.remove(message);
         }
         if (message.expiresMillis != MessageTerms.NEVER) expiring.remove(message);
