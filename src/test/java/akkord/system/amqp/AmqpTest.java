@@ -182,18 +182,57 @@ class AmqpTest {
     }
 
     @Test
-    void thePrefetchCanBeRaisedForARunningConsumer() throws Exception {
+    void theChannelsPrefetchCanBeRaisedForARunningConsumer() throws Exception {
         durable(name, Map.of());
         send(channel, "", name, "1", "2", "3", "4");
-        channel.basicQos(1);
+        channel.basicQos(1, true);
         Inbox inbox = consume(channel, name, false);
         assertThat(inbox.bodies(1)).containsExactly("1");
         assertThat(channel.messageCount(name)).isEqualTo(3);
 
-        channel.basicQos(3);
+        channel.basicQos(3, true);
 
         assertThat(inbox.bodies(2)).containsExactly("2", "3");
         assertThat(channel.messageCount(name)).isEqualTo(1);
+    }
+
+    @Test
+    void aConsumerKeepsItsPrefetchWhenALaterOneGetsAnother() throws Exception {
+        durable(name, Map.of());
+        channel.basicQos(3);
+        Inbox inbox = consume(channel, name, false);
+        channel.basicQos(1);
+
+        send(channel, "", name, "1", "2", "3", "4");
+
+        assertThat(inbox.bodies(3)).containsExactly("1", "2", "3");
+        assertThat(channel.messageCount(name)).isEqualTo(1);
+    }
+
+    @Test
+    void anEmptyTableAndTextThatIsNoUtf8ComeBackAsPublished() throws Exception {
+        durable(name, Map.of());
+        for (Map<String, Object> headers : List.<Map<String, Object>>of(
+                Map.of(), Map.of("raw", LongStringHelper.asLongString(new byte[] {-1, 0})))) {
+            AMQP.BasicProperties sent = properties()
+                    .headers(headers)
+                    .deliveryMode(0)
+                    .expiration("0600000")
+                    .build();
+
+            channel.basicPublish("", name, sent, bytes("body"));
+
+            assertThat(channel.basicGet(name, true).getProps()).isEqualTo(sent);
+        }
+    }
+
+    @Test
+    void thePrefixOfGeneratedNamesIsReservedAtEveryDoor() {
+        try (StompClient stomp = StompClient.open(STOMP_PORT).connect()) {
+            assertThat(stomp.request("SEND", "", "destination:/queue/amq.mine").header("message"))
+                    .contains("reserved prefix");
+        }
+        assertThat(node.run("queue", "create", "amq.mine").err()).contains("reserved prefix");
     }
 
     @Test

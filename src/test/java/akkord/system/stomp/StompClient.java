@@ -123,6 +123,13 @@ public final class StompClient implements AutoCloseable {
         return this;
     }
 
+    /** Takes the messages that have arrived before the last receipt. */
+    public List<Received> takeArrived() {
+        List<Received> arrived = List.copyOf(messages);
+        messages.clear();
+        return arrived;
+    }
+
     /** The next MESSAGE, or the ERROR. */
     public Received next() {
         return messages.isEmpty() ? read() : messages.remove();

@@ -16,6 +16,9 @@ public final class MemoryBudget implements Extension {
 
     final Executor executor;
     final LongSupplier nanoTime;
+    /** Every client may hold so much, and asking for it takes no lock. */
+    private static final long SHARE_BYTES_MIN = 32 << 10;
+
     private final MemoryLimits limits;
 
     /** @param executor continues the requests that have waited */
@@ -51,6 +54,14 @@ public final class MemoryBudget implements Extension {
         synchronized (ledger) {
             return ledger.available(pool);
         }
+    }
+
+    /**
+     * Whether a client that holds so much of a pool may get more of what it could also wait for, such as unacknowledged messages. It may
+     * have half of what the others leave of three quarters of the pool, so the last quarter stays for new clients.
+     */
+    public boolean isWithinShare(Pool pool, long heldBytes) {
+        return heldBytes <= SHARE_BYTES_MIN || heldBytes + held(pool) <= limits.max(pool) / 4 * 3;
     }
 
     public long held(Pool pool) {

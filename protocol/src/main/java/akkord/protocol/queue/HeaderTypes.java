@@ -3,11 +3,15 @@ package akkord.protocol.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.codec.RecordHeader;
+import com.google.protobuf.ByteString;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -17,6 +21,9 @@ import java.util.stream.Collectors;
  * in milliseconds since 1970, {@code binary} is stored as it is, and a {@code list} or {@code map} is JSON.
  */
 public final class HeaderTypes {
+
+    /** The entry with the bytes of AMQP 0-9-1's properties. No application's header has this name, and 0.3.0 ignores the entry. */
+    private static final String ENCODED = MessageHeaders.TYPES;
 
     private HeaderTypes() {}
 
@@ -28,6 +35,28 @@ public final class HeaderTypes {
     /** The types by header name. Malformed entries are left out, so their headers count as strings. */
     public static Map<String, String> of(List<RecordHeader> headers) {
         return decode(MessageHeaders.text(headers, MessageHeaders.TYPES).orElse(""));
+    }
+
+    /** Adds the bytes of a message's properties in AMQP 0-9-1, for properties that the headers do not hold exactly. */
+    public static List<RecordHeader> withEncodedProperties(List<RecordHeader> headers, ByteString properties) {
+        Map<String, String> types = new LinkedHashMap<>(of(headers));
+        types.put(ENCODED, Base64.getUrlEncoder().withoutPadding().encodeToString(properties.toByteArray()));
+        List<RecordHeader> all = new ArrayList<>(headers);
+        all.removeIf(header -> header.name().toStringUtf8().equals(MessageHeaders.TYPES));
+        all.add(header(types));
+        return all;
+    }
+
+    /** The bytes of {@link #withEncodedProperties}; empty if there are none, or they are malformed. */
+    public static Optional<ByteString> encodedProperties(List<RecordHeader> headers) {
+        try {
+            return MessageHeaders.text(headers, MessageHeaders.TYPES)
+                    .filter(types -> types.contains(ENCODED))
+                    .map(types -> decode(types).get(ENCODED))
+                    .map(text -> ByteString.copyFrom(Base64.getUrlDecoder().decode(text)));
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
     }
 
     static String encode(Map<String, String> pairs) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -18,6 +19,7 @@ public final class QueueName {
     /** The virtual host whose queues are stored under their own names. */
     public static final String DEFAULT_HOST = "/";
 
+    private static final String RESERVED_PREFIX = "amq.";
     private static final int HOST_BYTES_MAX = 100;
 
     /** A queue of another virtual host is stored as {@code vhost:HOST:NAME}. */
@@ -39,6 +41,18 @@ public final class QueueName {
         return Optional.of(new Refusal(
                 ErrorCode.INVALID_TOPIC_EXCEPTION,
                 "a queue name has 1 to " + BYTES_MAX + " bytes of UTF-8, this one has " + bytes));
+    }
+
+    /**
+     * Refuses a name that a client has chosen for a new queue, if it has the prefix of the names that the node generates.
+     *
+     * @throws RefusedException TOPIC_AUTHORIZATION_FAILED
+     */
+    public static void requireUnreserved(String name) {
+        if (local(name).startsWith(RESERVED_PREFIX))
+            throw new RefusedException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                    "the queue's name '" + name + "' has the reserved prefix '" + RESERVED_PREFIX + "'");
     }
 
     /** Why {@code host} is no name of a virtual host: INVALID_TOPIC_EXCEPTION. */

@@ -205,6 +205,18 @@ public final class DoorConnection {
     }
 
     /**
+     * Keeps the reservation of a complete frame that has to wait, until the next {@link #expectFrame}.
+     *
+     * @param awaitsNode false if it waits for the client to read, which may then count as stalled
+     * @return the reserved bytes
+     */
+    public long holdFrame(boolean awaitsNode) {
+        if (awaitsNode) incoming.arrived();
+        else incoming.expect(incoming.reservedBytes());
+        return incoming.reservedBytes();
+    }
+
+    /**
      * Sends what was written, and closes. Input is discarded until the client closes too, because closing a socket with unread input
      * resets it, and the client would lose the last frames.
      */

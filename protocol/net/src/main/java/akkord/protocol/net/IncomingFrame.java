@@ -35,6 +35,7 @@ final class IncomingFrame {
 
     void expect(long bytes) {
         long counted = bytes <= UNCOUNTED_BYTES_MAX ? 0 : bytes;
+        if (counted == expectedBytes && account != null && isGranted) account.awaitClient();
         if (counted == expectedBytes || isClosed) return;
         release();
         if (counted == 0) return;
@@ -60,6 +61,15 @@ final class IncomingFrame {
         if (account == null || !isGranted) return;
         account.clientTransferred(bytes);
         account.awaitClient();
+    }
+
+    /** The frame is complete and waits for the node, so its client is not stalling. */
+    void arrived() {
+        if (account != null && isGranted) account.clientTransferred(0);
+    }
+
+    long reservedBytes() {
+        return expectedBytes;
     }
 
     void close() {

@@ -213,6 +213,11 @@ public final class ConsumerCore<C> {
         return delivered;
     }
 
+    /** Whether the door has the message, and has not settled it. */
+    public boolean holds(long offset) {
+        return held.contains(offset);
+    }
+
     /** Whether no other consumer can have been given this one's messages. */
     public boolean hasLease(long nowMillis) {
         return nowMillis < leaseEndMillis;

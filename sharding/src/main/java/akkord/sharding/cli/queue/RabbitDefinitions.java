@@ -93,6 +93,7 @@ final class RabbitDefinitions {
     private void addQueue(JsonNode entry) {
         if (!entry.path("durable").asBoolean() || entry.path("auto_delete").asBoolean())
             throw new IllegalArgumentException("it is transient or auto-delete, so its clients declare it");
+        QueueName.requireUnreserved(name(entry));
         Map<String, @Nullable Object> arguments = arguments(entry).values();
         if (entry.path("type").asText().equals("stream") || "stream".equals(arguments.get("x-queue-type")))
             throw new IllegalArgumentException("it is a stream; create a topic instead");

@@ -2,6 +2,7 @@ package akkord.protocol.services.queue;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** The door's side of a consumer. Called on any thread, one call at a time, and must not block. */
 public interface DeliveryListener {
@@ -13,6 +14,17 @@ public interface DeliveryListener {
      *     no more are delivered. A failure closes the consumer
      */
     CompletionStage<?> deliver(Subscription from, List<QueueDelivery> deliveries);
+
+    /**
+     * Asks the door to drop the unwritten messages of the last delivery, because its client does not read and the node needs the memory.
+     * The consumer still holds them, and they are delivered again when the stage of that delivery has completed.
+     *
+     * @param onDropped gets their ids, before that stage completes
+     * @return false if the door cannot do that. The consumer is then cancelled
+     */
+    default boolean takeBack(Consumer<List<Long>> onDropped) {
+        return false;
+    }
 
     /**
      * The last call, unless the door closed the consumer first: the queue was deleted (NOT_FOUND), the client lost its right

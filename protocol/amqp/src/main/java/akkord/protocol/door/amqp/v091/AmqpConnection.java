@@ -58,6 +58,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
     private final Handshake handshake;
     private final Heartbeats heartbeats;
     private final PublishWindow window;
+    private final MemoryBudget budget;
     private final MemoryAccount memory;
     private final String peer;
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
@@ -82,6 +83,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
             DoorConnection connection, AmqpSettings settings, MemoryBudget budget, Function<Output, Handshake> start) {
         this.connection = connection;
         this.settings = settings;
+        this.budget = budget;
         socket = connection.channel();
         decoder = new CommandDecoder(settings.frames());
         output = new Output(socket, this::runSoon);
@@ -261,9 +263,10 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
                 connection.executor(),
                 handshake.user(),
                 handshake.properties().wantsCancel(),
+                handshake.properties().changesPrefetch(),
                 settings.frames().bodyBytesMax(),
                 settings.consumersMax());
-        channels = new Channels(session, this::runSoon, this::fail);
+        channels = new Channels(session, budget, this::runSoon, this::fail);
         decoder.acceptContent();
         connection.loggedIn();
         output.method(0, MethodId.CONNECTION_OPEN_OK, fields -> fields.shortString(""));
@@ -304,8 +307,10 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
         else releaseInput();
         // While the connection waits, the reservation of its last large message stays.
         if (needsInput) connection.expectFrame(decoder.expectedBytes());
+        long reservedBytes = needsInput ? 0 : connection.holdFrame(output.isWritable());
         connection.setPaused(this, !needsInput);
-        count(input.capacity() + (channels == null ? 0 : channels.heapBytes()));
+        count(input.capacity()
+                + (channels == null ? 0 : channels.heapBytes() - Math.min(reservedBytes, channels.backlogBytes())));
         if (channels == null) return;
         channelCount = channels.size();
         consumerCount = channels.consumers();
@@ -341,7 +346,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
     private void count(long heldBytes) {
         long wanted = heldBytes / MEMORY_STEP_BYTES * MEMORY_STEP_BYTES;
         if (wanted <= countedBytes) memory.release(countedBytes - wanted);
-        else if (!memory.tryReserve(wanted - countedBytes)) {
+        else if (!memory.tryReserve(wanted - countedBytes) && !memory.addUnlessOverdrawn(wanted - countedBytes)) {
             fail(RESOURCE_ERROR.because(MemoryAccount.EXHAUSTED), MethodId.NONE);
             if (channels != null) channels.abandonWaiting();
             releaseInput();

@@ -26,6 +26,14 @@ record ClientProperties(
                 Boolean.TRUE.equals(capabilities.get("connection.blocked")));
     }
 
+    /**
+     * Celery raises the prefetch of a running consumer for each scheduled task. It sets {@code global} for that only if the server's
+     * product is "RabbitMQ". With any other server it relies on the specification, and py-amqp is its library.
+     */
+    boolean changesPrefetch() {
+        return product.startsWith("py-amqp");
+    }
+
     private static String text(Map<String, @Nullable Object> table, String name) {
         return table.get(name) instanceof String text ? text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX)) : "";
     }

@@ -53,9 +53,15 @@ public final class QueueAdminService implements QueueAdmin {
             throw new RefusedException(
                     ErrorCode.INVALID_CONFIG,
                     "an exclusive queue belongs to a messaging client's connection: create a temporary one instead");
-        return queues.get().declare(in.getName(), options).thenApply(queue -> CreateQueueResponse.newBuilder()
-                .setQueue(QueueProtos.summary(queue))
-                .build());
+        return queues.get()
+                .find(in.getName())
+                .thenCompose(found -> {
+                    if (found.isEmpty()) QueueName.requireUnreserved(in.getName());
+                    return queues.get().declare(in.getName(), options);
+                })
+                .thenApply(queue -> CreateQueueResponse.newBuilder()
+                        .setQueue(QueueProtos.summary(queue))
+                        .build());
     }
 
     @Override

@@ -19,8 +19,10 @@ import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.Subscription;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.util.concurrent.MoreExecutors;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -48,6 +50,14 @@ final class DurableSubscription implements Subscription {
 
     /** False for a consumer that has only pulled, which does not end an auto-delete queue. */
     private boolean hasListened;
+
+    private long reads;
+
+    /** The messages of the last delivery. */
+    private List<Offer> delivered = List.of();
+
+    /** Held messages that the door has dropped to free memory. They are read again before any other. */
+    private final List<Offer> dropped = new ArrayList<>(0);
 
     /** Why calls fail, once the consumer is closing. */
     private Throwable endReason = new RefusedException(ErrorCode.UNKNOWN_MEMBER_ID, "the consumer is closed");
@@ -184,7 +194,7 @@ final class DurableSubscription implements Subscription {
                 change.run();
                 Sync sync = core.nextSync(SteadyTime.millis());
                 if (sync != null) send(sync, SteadyTime.millis());
-                if (delivering == null) read(core.beginRead(SteadyTime.millis()));
+                if (delivering == null) readNext();
             } catch (RuntimeException broken) {
                 if (core.isClosing()) end(broken);
                 else cancel(broken);
@@ -218,13 +228,17 @@ final class DurableSubscription implements Subscription {
                     }));
     }
 
-    private void read(List<Offer> wanted) {
+    private void readNext() {
+        dropped.removeIf(offer -> core.isClosing() || !core.holds(offer.first()));
+        boolean isAgain = !dropped.isEmpty();
+        List<Offer> wanted = isAgain ? List.copyOf(dropped) : core.beginRead(SteadyTime.millis());
         if (wanted.isEmpty()) return;
-        MemoryAccount memory = context.memory().open(Pool.QUEUE_MESSAGES, () -> cancel(MemoryAccount.refusal()));
+        long number = ++reads;
+        MemoryAccount memory = context.memory().open(Pool.QUEUE_MESSAGES, () -> run(() -> takeBack(number)));
         delivering = memory;
         reader.read(queue, wanted, memory)
                 .whenComplete((read, failure) -> run(() -> {
-                    if (failure == null) deliver(read, memory);
+                    if (failure == null) deliver(read, isAgain ? readAgain(read) : endRead(read), memory);
                     else {
                         core.endRead(0, offset -> false, SteadyTime.millis());
                         memory.close();
@@ -233,9 +247,42 @@ final class DurableSubscription implements Subscription {
                 }));
     }
 
-    private void deliver(MessageReader.Read read, MemoryAccount memory) {
-        List<QueueDelivery> messages =
-                read.of(core.endRead(read.covered(), read.messages()::containsKey, SteadyTime.millis()));
+    private List<Offer> endRead(MessageReader.Read read) {
+        return core.endRead(read.covered(), read.messages()::containsKey, SteadyTime.millis());
+    }
+
+    /** The door may have written a part of a dropped message, so a deleted record ends the consumer. */
+    private List<Offer> readAgain(MessageReader.Read read) {
+        List<Offer> covered = dropped.subList(0, read.covered());
+        List<Offer> again = covered.stream()
+                .filter(offer -> !core.isClosing() && core.holds(offer.first()))
+                .toList();
+        covered.clear();
+        if (again.stream().allMatch(offer -> read.messages().containsKey(offer.first()))) return again;
+        cancel(new RefusedException(
+                ErrorCode.OFFSET_NOT_AVAILABLE,
+                "a held message of \"" + queue.name() + "\" was deleted from its topic"));
+        return List.of();
+    }
+
+    /** Frees the memory of a delivery whose client has stalled, unless it has been written meanwhile. */
+    private void takeBack(long read) {
+        if (read != reads || delivering == null) return;
+        List<Offer> offers = delivered;
+        boolean isDropped = listener.takeBack(ids -> run(() -> {
+            Set<Long> unwritten = Set.copyOf(ids);
+            dropped.addAll(
+                    0,
+                    offers.stream()
+                            .filter(offer -> unwritten.contains(offer.first()))
+                            .toList());
+        }));
+        if (!isDropped) cancel(MemoryAccount.refusal());
+    }
+
+    private void deliver(MessageReader.Read read, List<Offer> offers, MemoryAccount memory) {
+        List<QueueDelivery> messages = read.of(offers);
+        delivered = offers;
         memory.awaitClient();
         CompletionStage<?> written =
                 messages.isEmpty() ? CompletableFuture.completedFuture(null) : listener.deliver(this, messages);

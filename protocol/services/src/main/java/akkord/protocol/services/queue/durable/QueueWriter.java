@@ -73,11 +73,23 @@ final class QueueWriter {
             bytes += RECORD_BYTES + message.sizeInBytes();
             elements += 1 + message.headers().size();
         }
-        MemoryAccount memory = context.memory().open(Pool.IN_FLIGHT);
+        MemoryAccount memory = reserve(COPIES * bytes + ELEMENT_BYTES * elements);
+        if (memory == null) return CompletableFuture.failedFuture(MemoryAccount.refusal());
         Call call = new Call(List.copyOf(messages), bytes, memory, new CompletableFuture<>());
-        if (!memory.reserve(COPIES * bytes + ELEMENT_BYTES * elements).isDone()) call.complete(MemoryAccount.refusal());
-        else if (enqueue(queue.id(), call)) context.executor().execute(() -> writeNext(queue));
+        if (enqueue(queue.id(), call)) context.executor().execute(() -> writeNext(queue));
         return call.done;
+    }
+
+    /**
+     * A door lets a publish wait until there is room, but another client may take that room first. The publish then borrows from the
+     * pool of deliveries, which can wait. Null if that is used up too.
+     */
+    private @Nullable MemoryAccount reserve(long bytes) {
+        MemoryAccount own = context.memory().open(Pool.IN_FLIGHT);
+        if (own.reserve(bytes).isDone()) return own;
+        own.close();
+        MemoryAccount borrowed = context.memory().open(Pool.QUEUE_MESSAGES);
+        return borrowed.addUnlessOverdrawn(bytes) ? borrowed : null;
     }
 
     /** True if the queue had no write in progress. */

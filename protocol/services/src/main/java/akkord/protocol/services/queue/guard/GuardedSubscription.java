@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,11 @@ final class GuardedSubscription implements DeliveryListener, Subscription {
         from.settle(deliveries.stream().map(QueueDelivery::id).toList(), Outcome.RELEASE);
         if (lost != null) cancelled(lost);
         return from.close();
+    }
+
+    @Override
+    public boolean takeBack(Consumer<List<Long>> onDropped) {
+        return door.takeBack(onDropped);
     }
 
     @Override

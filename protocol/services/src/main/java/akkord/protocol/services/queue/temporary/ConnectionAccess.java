@@ -172,9 +172,31 @@ final class ConnectionAccess implements Queues {
         QueueFrame.Builder request = request(Kind.KIND_PUBLISH, name);
         messages.forEach(message -> request.addMessages(QueueProtos.queued(message)));
         if (messages.size() == 1) messages.get(0).rememberedId().ifPresent(id -> request.setCopyId(id.text()));
-        return at(name, false, target -> send.apply(target, request))
+
+        return node.submit(() -> isOnLostNode(name)
+                        ? CompletableFuture.<QueueFrame>failedFuture(new RefusedException(QueueHost.unknown(name)))
+                        : node.routes()
+                                .run(
+                                        name,
+                                        false,
+                                        target -> unlessLost(name, target.link(), send.apply(target, request))))
                 .whenComplete((response, failure) -> account.close())
                 .thenAccept(response -> {});
+    }
+
+    private boolean isOnLostNode(String name) {
+        return GeneratedNames.node(name).stream()
+                .anyMatch(home -> home != node.self() && !node.status(home).serves());
+    }
+
+    /** A temporary queue is lost with its node, so a publish to it fails as for a deleted queue, which disturbs no publisher. */
+    private CompletableFuture<QueueFrame> unlessLost(String name, HostLink link, CompletableFuture<QueueFrame> sent) {
+        String incarnation = node.instance(link.node(), 0).owner();
+        return sent.exceptionallyCompose(failure -> link.hasFailed()
+                ? node.isLost(link.node(), incarnation)
+                        .thenCompose(isLost ->
+                                failedFuture(isLost ? new RefusedException(QueueHost.unknown(name)) : failure))
+                : failedFuture(failure));
     }
 
     @Override

@@ -200,6 +200,20 @@ final class QueueNode implements Nodes {
         return new Instance(image == null ? "" : image.incarnation(), node, queueId);
     }
 
+    /** Whether a node whose link has failed has stopped serving. Waits for that, since the link fails before the metadata changes. */
+    CompletableFuture<Boolean> isLost(int node, String incarnation) {
+        CompletableFuture<Boolean> isLost = new CompletableFuture<>();
+        awaitLoss(node, incarnation, settings.answerTicks(), isLost);
+        return isLost;
+    }
+
+    private void awaitLoss(int node, String incarnation, long ticksLeft, CompletableFuture<Boolean> result) {
+        boolean isLost =
+                status(node) != NodeStatus.UP || !instance(node, 0).owner().equals(incarnation);
+        if (isLost || ticksLeft == 0) result.complete(isLost);
+        else environment.afterTick(() -> execute(() -> awaitLoss(node, incarnation, ticksLeft - 1, result)));
+    }
+
     QueueHost host() {
         return host;
     }

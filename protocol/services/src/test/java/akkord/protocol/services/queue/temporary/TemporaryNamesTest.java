@@ -192,6 +192,25 @@ class TemporaryNamesTest extends QueueCalls {
     }
 
     @Test
+    void aPublishToAQueueOfALostNodeFailsAsForADeletedQueue() {
+        Queues client = declared(temporary());
+        publish(client, "a");
+        String generated = nodes.connect(1).generateName();
+        nodes.freeze(1);
+        List<CompletionStage<?>> underWay =
+                List.of(client.publish("q", List.of(message("b"))), client.publish(generated, List.of(message("b"))));
+        nodes.settle();
+        nodes.cutStreams(2);
+        nodes.pass(200);
+
+        nodes.setStatus(1, NodeStatus.UNREACHABLE);
+
+        for (CompletionStage<?> call : underWay) assertRefused(call, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no queue");
+        assertRefused(
+                client.publish(generated, List.of(message("c"))), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no queue");
+    }
+
+    @Test
     void requestsForAFrozenNodeTimeOut() {
         Queues client = declared(temporary());
         publish(client, "a");

@@ -10,6 +10,7 @@ import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CreateTopicResponse;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
@@ -59,8 +60,10 @@ public record Declarations(Client client, Queues queues, DefaultHost host) {
         String name = destination.name();
         boolean declares = destination.ifMissing() == Destination.IfMissing.DECLARE;
         return queues.find(name).thenCompose(found -> {
-            if (found.isEmpty() && declares)
+            if (found.isEmpty() && declares) {
+                QueueName.requireUnreserved(name);
                 return queues.declare(name, QueueHeaders.applyTo(QueueOptions.DURABLE, frame));
+            }
             if (found.isEmpty())
                 throw new StompException(Status.Code.NOT_FOUND, "there is no queue " + StompException.quoted(name));
             Optional<String> conflict =

@@ -78,13 +78,13 @@ final class OpenSubscription {
         FrameWriter frames = new FrameWriter(context.connection());
         boolean hasMore = isDelivering;
         for (int count = 0; hasMore && count < TURN_MESSAGES_MAX && channel.isWritable(); count++) {
-            Message message = unacknowledged.size() < terms.prefetch() ? feed.poll() : null;
+            Message message = hasRoom() ? feed.poll() : null;
             hasMore = message != null;
             if (message == null) break;
             deliveries++;
             if (terms.ackMode() == AckMode.AUTO) automatic.add(message.position());
             else {
-                context.memory().reserve(ENTRY_BYTES);
+                context.memory().add(ENTRY_BYTES);
                 unacknowledged.put(deliveries, message.position());
             }
             frames.add(encode(message), message.body());
@@ -92,6 +92,12 @@ final class OpenSubscription {
         ChannelFuture last = frames.finish();
         if (last != null && !automatic.isEmpty()) acknowledgeWhenSent(last, automatic);
         return hasMore;
+    }
+
+    /** A subscription without unacknowledged messages always has room, since only its acknowledgements wake it. */
+    private boolean hasRoom() {
+        return unacknowledged.isEmpty()
+                || (unacknowledged.size() < terms.prefetch() && context.memory().isWithinShare());
     }
 
     private void acknowledgeWhenSent(ChannelFuture write, List<Position> positions) {

@@ -4,17 +4,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.queue.ConsumeOptions;
-import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.DeliveryBuffer;
 import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.Subscription;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +24,7 @@ final class QueueFeed implements Feed {
     private final String destination;
     private final int prefetch;
     private final Executor eventLoop;
-    private final Queue<QueueDelivery> waiting = new ArrayDeque<>(0);
-    /** Completes when the last batch has been polled, which makes the queue deliver the next. */
-    private CompletableFuture<Void> taken = completedFuture(null);
-
+    private @Nullable DeliveryBuffer waiting;
     private @Nullable Subscription consumer;
     private boolean isClosed;
 
@@ -45,21 +39,25 @@ final class QueueFeed implements Feed {
 
     @Override
     public CompletionStage<?> start(Listener listener) {
-        return queue.thenCompose(found ->
-                        queues.consume(found.name(), ConsumeOptions.prefetch(prefetch), new Deliveries(listener)))
+        DeliveryBuffer buffer = new DeliveryBuffer(eventLoop, listener::onAvailable, reason -> {
+            if (!isClosed) listener.onFailed(reason);
+        });
+        waiting = buffer;
+        return queue.thenCompose(found -> queues.consume(found.name(), ConsumeOptions.prefetch(prefetch), buffer))
                 .thenAcceptAsync(
                         started -> {
                             consumer = started;
-                            if (isClosed) started.close();
+                            if (isClosed) started.closeAndRelease();
                         },
                         eventLoop);
     }
 
     @Override
     public @Nullable Message poll() {
-        QueueDelivery next = waiting.poll();
+        DeliveryBuffer buffer = Objects.requireNonNull(waiting);
+        QueueDelivery next = buffer.peek();
         if (next == null) return null;
-        if (waiting.isEmpty()) taken.complete(null);
+        buffer.remove();
         return new Message(
                 destination,
                 new Position(0, next.id()),
@@ -82,48 +80,12 @@ final class QueueFeed implements Feed {
     @Override
     public CompletionStage<?> close() {
         isClosed = true;
-        List<Long> unseen = waiting.stream().map(QueueDelivery::id).toList();
-        waiting.clear();
-        CompletionStage<?> closed = completedFuture(null);
-        if (consumer != null) {
-            if (!unseen.isEmpty()) {
-                consumer.prefetch(0);
-                consumer.settle(unseen, Outcome.RELEASE);
-            }
-            closed = consumer.close();
-        }
-        taken.complete(null);
-        return closed;
-    }
-
-    private final class Deliveries implements DeliveryListener {
-
-        private final Listener listener;
-
-        Deliveries(Listener listener) {
-            this.listener = listener;
-        }
-
-        @Override
-        public CompletionStage<?> deliver(Subscription from, List<QueueDelivery> deliveries) {
-            CompletableFuture<Void> polled = new CompletableFuture<>();
-            eventLoop.execute(() -> {
-                if (isClosed || deliveries.isEmpty()) {
-                    polled.complete(null);
-                    return;
-                }
-                taken = polled;
-                waiting.addAll(deliveries);
-                listener.onAvailable();
-            });
-            return polled;
-        }
-
-        @Override
-        public void cancelled(Throwable reason) {
-            eventLoop.execute(() -> {
-                if (!isClosed) listener.onFailed(reason);
-            });
-        }
+        Subscription started = consumer;
+        if (started == null) return completedFuture(null);
+        Objects.requireNonNull(waiting).stop(unseen -> {
+            started.prefetch(0);
+            started.settle(unseen, Outcome.RELEASE);
+        });
+        return started.close();
     }
 }

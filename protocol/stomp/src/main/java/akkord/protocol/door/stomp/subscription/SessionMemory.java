@@ -12,11 +12,13 @@ public final class SessionMemory {
 
     private static final long STEP_BYTES = 4 << 10;
 
+    private final MemoryBudget budget;
     private final MemoryAccount account;
     private long heldBytes;
     private long countedBytes;
 
     public SessionMemory(MemoryBudget budget) {
+        this.budget = budget;
         account = budget.open(Pool.DOOR_CONNECTIONS);
     }
 
@@ -31,6 +33,11 @@ public final class SessionMemory {
         heldBytes += bytes;
         countedBytes += Math.max(0, more);
         return true;
+    }
+
+    /** Whether the connection may get another message that it must acknowledge. */
+    boolean isWithinShare() {
+        return budget.isWithinShare(Pool.DOOR_CONNECTIONS, heldBytes);
     }
 
     /** Counts memory that exists already. */

@@ -2,6 +2,7 @@ package akkord.protocol.door.amqp.v091.channel;
 
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.COMMAND_INVALID;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_IMPLEMENTED;
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.PRECONDITION_FAILED;
 
 import akkord.protocol.door.amqp.v091.core.ChannelState;
 import akkord.protocol.door.amqp.v091.frame.AmqpException;
@@ -26,6 +27,9 @@ final class AmqpChannel {
     interface Owner {
         void wake(AmqpChannel channel);
 
+        /** Whether the channel may get another message that it must acknowledge. */
+        boolean mayHoldMore(AmqpChannel channel);
+
         void failConnection(AmqpException error, MethodId cause);
     }
 
@@ -48,6 +52,7 @@ final class AmqpChannel {
     private @Nullable Failure unreported;
 
     private boolean waitsToPublish;
+    private boolean awaitsDelivery;
     private boolean hasFailedConnection;
     private boolean isReleased;
 
@@ -78,6 +83,7 @@ final class AmqpChannel {
 
     private void startCommands() {
         waitsToPublish = false;
+        awaitsDelivery = false;
         while (finishRunning()) {
             if (unreported != null) {
                 if (!isQuiet()) return;
@@ -106,11 +112,11 @@ final class AmqpChannel {
         return true;
     }
 
-    /** Whether the earlier publishes and settlements have taken effect. */
+    /** Whether the earlier publishes and settlements have taken effect, and no delivery is partly written. */
     private boolean isQuiet() {
         publishes.report();
         consumers.sendSettlements();
-        return publishes.isIdle() && consumers.isIdle();
+        return publishes.isIdle() && consumers.isIdle() && !consumers.isWriting();
     }
 
     /** False if the command has to wait. */
@@ -118,6 +124,7 @@ final class AmqpChannel {
         ChannelState.Handling handling = state.handling(command.id());
         if (handling == ChannelState.Handling.DISCARDED) return true;
         if (handling == ChannelState.Handling.IN_TURN) {
+            awaitsDelivery = consumers.isWriting();
             if (!isQuiet()) return false;
             if (unreported != null || hasFailedConnection) return wakeAgain();
             run(command.id(), perform(command.id(), command.method()));
@@ -163,7 +170,7 @@ final class AmqpChannel {
             case BASIC_CANCEL -> consumers.cancel((Method.Cancel) method);
             // Some clients answer the node's basic.cancel, although it asks for no reply.
             case BASIC_CANCEL_OK -> ChannelContext.DONE;
-            case BASIC_GET -> consumers.get((Method.Get) method);
+            case BASIC_GET -> get((Method.Get) method);
             case BASIC_RECOVER_ASYNC -> consumers.recover((Method.Recover) method);
             case BASIC_RECOVER ->
                 context.replyAfter(consumers.recover((Method.Recover) method), MethodId.BASIC_RECOVER_OK, false);
@@ -173,6 +180,14 @@ final class AmqpChannel {
             case TX_ROLLBACK -> rollback();
             default -> throw COMMAND_INVALID.because("a client cannot send " + id + " on a channel");
         };
+    }
+
+    /** A consumer above its connection's share of memory waits, but a get needs an answer. */
+    private CompletionStage<?> get(Method.Get request) {
+        if (!request.noAck() && !owner.mayHoldMore(this))
+            throw PRECONDITION_FAILED.because(
+                    "the connection's unacknowledged messages have used up its share of the node's memory (akkord.memory)");
+        return consumers.get(request);
     }
 
     private CompletionStage<?> open() {
@@ -253,6 +268,10 @@ final class AmqpChannel {
 
     /** Takes the next step towards the end of the connection. True once every command is complete and every consumer closed. */
     boolean finish() {
+        if (consumers.isWriting()) {
+            consumers.abandonWriting();
+            owner.wake(this);
+        }
         if (running != null || unreported != null || !backlog.isEmpty() || !publishes.isIdle()) return false;
         if (isReleased) return consumers.isIdle();
         run(MethodId.NONE, context.then(release(), released -> {}));
@@ -266,7 +285,17 @@ final class AmqpChannel {
     }
 
     boolean canDeliver() {
-        return state.isOpen() && consumers.canDeliver();
+        // A method that waits for a partly written message must not wait for the next one too.
+
+        return (consumers.isWriting() || (state.isOpen() && !awaitsDelivery)) && consumers.canDeliver();
+    }
+
+    boolean isWriting() {
+        return consumers.isWriting();
+    }
+
+    boolean hasUnacknowledged() {
+        return consumers.hasUnacknowledged();
     }
 
     void deliverNext() {

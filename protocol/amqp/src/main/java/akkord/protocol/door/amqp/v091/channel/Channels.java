@@ -3,12 +3,15 @@ package akkord.protocol.door.amqp.v091.channel;
 import akkord.protocol.door.amqp.v091.frame.AmqpException;
 import akkord.protocol.door.amqp.v091.frame.Command;
 import akkord.protocol.door.amqp.v091.frame.MethodId;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The channels of a connection. It advances those that have work, and lets them take turns at the socket. Event loop only. */
 public final class Channels implements AmqpChannel.Owner {
@@ -29,19 +32,28 @@ public final class Channels implements AmqpChannel.Owner {
     }
 
     private final Session session;
+    private final MemoryBudget budget;
     private final Runnable runSoon;
     private final BiConsumer<AmqpException, MethodId> failConnection;
     private final Map<Integer, Entry> byNumber = new HashMap<>(2);
     private final Set<AmqpChannel> awake = new LinkedHashSet<>(2);
     private final Set<AmqpChannel> waitingToPublish = new LinkedHashSet<>(2);
     private final Set<AmqpChannel> delivering = new LinkedHashSet<>(2);
+    /** The channel that has written a part of a message. The others deliver nothing until it has written the rest. */
+    private @Nullable AmqpChannel writing;
+
     private long backlogBytes;
     private long heapBytes;
     private int consumers;
 
     /** @param runSoon makes the connection call {@link #advance} */
-    public Channels(Session session, Runnable runSoon, BiConsumer<AmqpException, MethodId> failConnection) {
+    public Channels(
+            Session session,
+            MemoryBudget budget,
+            Runnable runSoon,
+            BiConsumer<AmqpException, MethodId> failConnection) {
         this.session = session;
+        this.budget = budget;
         this.runSoon = runSoon;
         this.failConnection = failConnection;
     }
@@ -86,7 +98,7 @@ public final class Channels implements AmqpChannel.Owner {
         count(entry);
         if (channel.isGone()) forget(entry);
         if (channel.waitsToPublish()) waitingToPublish.add(channel);
-        if (channel.canDeliver()) delivering.add(channel);
+        if (channel.canDeliver() && mayHoldMore(channel)) delivering.add(channel);
     }
 
     private void count(Entry entry) {
@@ -109,15 +121,23 @@ public final class Channels implements AmqpChannel.Owner {
     }
 
     public boolean hasDeliveries() {
-        return !delivering.isEmpty();
+        if (writing != null && !writing.isWriting()) writing = null;
+        return writing == null ? !delivering.isEmpty() : writing.canDeliver();
+    }
+
+    /** A channel without unacknowledged messages always gets one, since only its own commands make it look again. */
+    @Override
+    public boolean mayHoldMore(AmqpChannel channel) {
+        return !channel.hasUnacknowledged() || budget.isWithinShare(Pool.DOOR_CONNECTIONS, heapBytes - backlogBytes);
     }
 
     /** Writes messages while the socket takes them. {@link #advance} must follow, for the automatic acknowledgements. */
     public void deliver() {
-        while (!delivering.isEmpty() && session.output().isWritable()) {
-            AmqpChannel channel = takeFirst(delivering);
-            if (!channel.canDeliver()) continue;
+        while (hasDeliveries() && session.output().isWritable()) {
+            AmqpChannel channel = writing == null ? takeFirst(delivering) : writing;
+            if (writing == null && !(channel.canDeliver() && mayHoldMore(channel))) continue;
             channel.deliverNext();
+            writing = channel;
             delivering.add(channel);
             awake.add(channel);
         }
@@ -146,6 +166,11 @@ public final class Channels implements AmqpChannel.Owner {
 
     public int consumers() {
         return consumers;
+    }
+
+    /** The part of {@link #heapBytes} in commands that wait. */
+    public long backlogBytes() {
+        return backlogBytes;
     }
 
     public long heapBytes() {

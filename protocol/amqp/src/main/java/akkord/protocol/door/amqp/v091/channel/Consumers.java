@@ -1,5 +1,6 @@
 package akkord.protocol.door.amqp.v091.channel;
 
+import static akkord.protocol.door.amqp.v091.frame.ReplyCode.CONNECTION_FORCED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_ALLOWED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_IMPLEMENTED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.PRECONDITION_FAILED;
@@ -17,6 +18,7 @@ import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.QueueDelivery;
 import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +47,9 @@ final class Consumers implements QueueConsumer.Owner {
     private static final long CONSUMER_BYTES = 2 << 10;
     private static final long DELIVERY_BYTES = 112;
 
+    /** A larger body is written in pieces, as the socket takes them. */
+    private static final int PIECE_BYTES = 128 << 10;
+
     private final ChannelContext channel;
     private final Session session;
     private final Deliveries<QueueConsumer> deliveries = new Deliveries<>();
@@ -60,6 +65,15 @@ final class Consumers implements QueueConsumer.Owner {
 
     private final Set<QueueConsumer> settling = new LinkedHashSet<>(2);
     private @Nullable QueueConsumer replies;
+
+    /** The prefetch of later consumers; 0 for no limit. */
+    private int nextPrefetch;
+
+    /** The consumer whose first message is partly written. */
+    private @Nullable QueueConsumer writing;
+
+    private long writingTag;
+    private int writtenBodyBytes;
     /** The number of requeues and closes under way, which later methods must see. */
     private int returning;
 
@@ -68,29 +82,32 @@ final class Consumers implements QueueConsumer.Owner {
         session = channel.session();
     }
 
-    /** Unlike in RabbitMQ, a limit for each consumer also applies to the running ones. Celery relies on that. */
+    /** A limit for each consumer counts for later consumers, and ends the channel's limit, as in RabbitMQ. */
     CompletionStage<?> qos(Method.Qos request) {
         if (request.prefetchSize() != 0) throw NOT_IMPLEMENTED.because("a prefetch size other than 0 is not supported");
-        if (request.global()) deliveries.limitChannel(request.prefetchCount());
-        else deliveries.limitEachConsumer(request.prefetchCount());
+        deliveries.limitChannel(request.global() ? request.prefetchCount() : 0);
+        if (!request.global()) nextPrefetch = request.prefetchCount();
+        if (!request.global() && session.changesPrefetch())
+            byTag.values().forEach(consumer -> consumer.prefetch = nextPrefetch);
         return channel.replyAfter(
                 all(
                         byTag.values(),
-                        consumer -> consumer.quietly(consumer.subscription().prefetch(prefetch(consumer.noAck)))),
+                        consumer -> consumer.quietly(
+                                consumer.subscription().prefetch(prefetch(consumer.noAck, consumer.prefetch)))),
                 MethodId.BASIC_QOS_OK,
                 false);
     }
 
-    private int prefetch(boolean noAck) {
-        return noAck || deliveries.prefetchOfConsumer() == 0
-                ? ConsumeOptions.UNLIMITED
-                : deliveries.prefetchOfConsumer();
+    private int prefetch(boolean noAck, int own) {
+        int limit = deliveries.prefetchOfConsumer(own);
+        return noAck || limit == 0 ? ConsumeOptions.UNLIMITED : limit;
     }
 
     CompletionStage<?> consume(Method.Consume request) {
         String tag = request.consumerTag().isEmpty() ? newTag() : request.consumerTag();
         if (byTag.containsKey(tag)) throw NOT_ALLOWED.because("the channel has a consumer '" + tag + "' already");
-        ConsumeOptions options = new ConsumeOptions(prefetch(request.noAck()), request.exclusive(), priority(request));
+        ConsumeOptions options =
+                new ConsumeOptions(prefetch(request.noAck(), nextPrefetch), request.exclusive(), priority(request));
         String queue = channel.state().queue(request.queue());
         if (!queue.equals(DIRECT_REPLY_TO)) return subscribe(queue, tag, request, options);
         if (!request.noAck()) throw PRECONDITION_FAILED.because("a consumer of " + queue + " needs no-ack");
@@ -102,7 +119,8 @@ final class Consumers implements QueueConsumer.Owner {
 
     private CompletionStage<?> subscribe(String queue, String tag, Method.Consume request, ConsumeOptions options) {
         QueueConsumer consumer = newConsumer(queue, tag, request.noAck());
-        return channel.then(channel.queues().consume(queue, options, consumer), subscription -> {
+        consumer.prefetch = nextPrefetch;
+        return channel.then(channel.queues().consume(queue, options, consumer.waiting), subscription -> {
             subscribed.add(consumer);
             byTag.put(tag, consumer);
             if (request.queue().equals(DIRECT_REPLY_TO)) replies = consumer;
@@ -179,6 +197,7 @@ final class Consumers implements QueueConsumer.Owner {
     @Override
     public void onEnded(QueueConsumer consumer, Throwable reason) {
         if (!subscribed.contains(consumer)) return;
+        if (consumer.equals(writing) && !finishWriting(consumer)) return;
         if (!Failures.isMissing(reason) && !consumer.isIdlePuller()) {
             channel.fail().accept(Failures.of(reason), MethodId.NONE);
             return;
@@ -193,31 +212,85 @@ final class Consumers implements QueueConsumer.Owner {
     }
 
     boolean canDeliver() {
-        return !ready.isEmpty() && deliveries.hasRoom();
+        if (writing != null) return ready.contains(writing);
+        return !ready.isEmpty() && (deliveries.hasRoom() || ready.stream().anyMatch(consumer -> consumer.noAck));
     }
 
-    /** Writes one message of the consumer whose turn it is, if it has one. */
+    /** Whether a message is partly written. */
+    boolean isWriting() {
+        return writing != null;
+    }
+
+    boolean hasUnacknowledged() {
+        return deliveries.size() > 0;
+    }
+
+    /** Writes one message of the consumer whose turn it is, if it has one, or the next piece of a large message. */
     void deliverNext() {
-        QueueConsumer consumer = ready.iterator().next();
-        QueueDelivery message = consumer.poll();
+        QueueConsumer consumer = writing != null ? writing : nextInTurn();
+        QueueDelivery message = consumer.waiting.peek();
         if (message == null || ready.size() > 1) ready.remove(consumer);
         if (message == null) return;
         ready.add(consumer);
-        Messages.Outgoing outgoing = Messages.outgoing(consumer.queue, message);
-        long tag = tag(consumer, message, consumer.noAck);
-        session.output()
-                .write(
-                        channel.number(),
-                        MethodId.BASIC_DELIVER,
-                        fields -> envelope(fields.shortString(consumer.tag), tag, message, outgoing),
-                        outgoing.content());
+        if (writing == null) begin(consumer, message);
+        writeBody(consumer, message, PIECE_BYTES);
     }
 
-    private long tag(QueueConsumer consumer, QueueDelivery message, boolean noAck) {
-        if (!noAck) return deliveries.add(consumer, message.id(), consumer.tag.isEmpty());
+    /** The channel's prefetch does not hold back a consumer that needs no acknowledgements. */
+    private QueueConsumer nextInTurn() {
+        if (deliveries.hasRoom()) return ready.iterator().next();
+        return ready.stream().filter(consumer -> consumer.noAck).findFirst().orElseThrow();
+    }
+
+    private void begin(QueueConsumer consumer, QueueDelivery message) {
+        Messages.Outgoing outgoing = Messages.outgoing(consumer.queue, message);
+        long tag = deliveries.nextTag();
+        session.output()
+                .beginDelivery(
+                        channel.number(),
+                        fields -> envelope(fields.shortString(consumer.tag), tag, message, outgoing),
+                        outgoing.content());
+        consumer.delivered();
+        writing = consumer;
+        writingTag = tag;
+        writtenBodyBytes = 0;
+    }
+
+    /** The message stays in its buffer until its last piece, so a client that does not read holds only one piece for good. */
+    private void writeBody(QueueConsumer consumer, QueueDelivery message, int bytesMax) {
+        ByteString body = message.message().body();
+        int end = writtenBodyBytes + Math.min(bytesMax, body.size() - writtenBodyBytes);
+        session.output().continueDelivery(body.substring(writtenBodyBytes, end), end == body.size());
+        writtenBodyBytes = end;
+        if (end < body.size()) return;
+        writing = null;
+        consumer.waiting.remove();
+        if (consumer.noAck) acknowledge(consumer, message);
+        else deliveries.add(writingTag, consumer, message.id(), false);
+    }
+
+    /** Writes the rest of an ended consumer's message. If that was dropped, closes the connection and returns false. */
+    private boolean finishWriting(QueueConsumer consumer) {
+        QueueDelivery message = consumer.waiting.peek();
+        if (message != null) writeBody(consumer, message, Integer.MAX_VALUE);
+        else
+            channel.fail()
+                    .accept(
+                            CONNECTION_FORCED.because(
+                                    "the consumer has ended in the middle of a message that the client did not read"),
+                            MethodId.NONE);
+        return message != null;
+    }
+
+    /** For the end of the connection. A message that the client has not got whole is requeued. */
+    void abandonWriting() {
+        if (writing != null && writing.waiting.peek() != null) writing.waiting.remove();
+        writing = null;
+    }
+
+    private void acknowledge(QueueConsumer consumer, QueueDelivery message) {
         consumer.settle(message.id(), Outcome.ACK);
         settling.add(consumer);
-        return deliveries.nextTag();
     }
 
     private static FieldWriter envelope(
@@ -246,7 +319,7 @@ final class Consumers implements QueueConsumer.Owner {
     private CompletionStage<Void> pullAnew(String queue, boolean noAck) {
         QueueConsumer puller = newConsumer(queue, "", false);
         return channel.queues()
-                .consume(queue, ConsumeOptions.prefetch(0), puller)
+                .consume(queue, ConsumeOptions.prefetch(0), puller.waiting)
                 .thenComposeAsync(
                         subscription -> {
                             subscribed.add(puller);
@@ -280,9 +353,10 @@ final class Consumers implements QueueConsumer.Owner {
     }
 
     private void got(QueueConsumer puller, QueueDelivery message, boolean noAck, long remaining) {
-        puller.pulled();
+        puller.delivered();
         Messages.Outgoing outgoing = Messages.outgoing(puller.queue, message);
-        long tag = tag(puller, message, noAck);
+        long tag = noAck ? deliveries.nextTag() : deliveries.add(puller, message.id(), true);
+        if (noAck) acknowledge(puller, message);
         session.output()
                 .write(
                         channel.number(),

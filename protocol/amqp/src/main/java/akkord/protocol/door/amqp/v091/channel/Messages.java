@@ -2,10 +2,13 @@ package akkord.protocol.door.amqp.v091.channel;
 
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.PRECONDITION_FAILED;
 
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.door.amqp.v091.frame.AmqpException;
 import akkord.protocol.door.amqp.v091.frame.Content;
-import akkord.protocol.door.amqp.v091.frame.FieldReader;
+import akkord.protocol.door.amqp.v091.frame.ExactProperties;
 import akkord.protocol.door.amqp.v091.frame.FieldWriter;
 import akkord.protocol.door.amqp.v091.frame.Properties;
+import akkord.protocol.queue.HeaderTypes;
 import akkord.protocol.queue.field.MessageFields;
 import akkord.protocol.queue.field.Property;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -30,6 +33,9 @@ final class Messages {
     private static final int PERSISTENT = 2;
     private static final int DIGITS_MAX = 15;
 
+    /** Larger properties are not decoded again, since their objects take many times their size. */
+    private static final int ENCODED_BYTES_MAX = 256 << 10;
+
     /** A queue's message as a client gets it. */
     record Outgoing(String exchange, String routingKey, Content content) {}
 
@@ -37,9 +43,15 @@ final class Messages {
 
     /** @param replyTo replaces the property of that name */
     static QueueMessage stored(String routingKey, Content content, @Nullable String replyTo) {
-        ByteString key = ByteString.copyFromUtf8(routingKey);
-        Properties from = content.properties();
-        if (from.equals(Properties.NONE)) return new QueueMessage(key, content.body(), List.of());
+        List<RecordHeader> headers = stored(content.properties(), replyTo);
+        ByteString encoded = content.properties().encoded();
+        if (encoded != null)
+            headers = HeaderTypes.withEncodedProperties(headers, ExactProperties.withoutBlindCopies(encoded));
+        return new QueueMessage(ByteString.copyFromUtf8(routingKey), content.body(), headers);
+    }
+
+    private static List<RecordHeader> stored(Properties from, @Nullable String replyTo) {
+        if (from.equals(Properties.NONE)) return List.of();
         Map<Property, Object> to = new EnumMap<>(Property.class);
         put(to, Property.CONTENT_TYPE, from.contentType());
         put(to, Property.CONTENT_ENCODING, from.contentEncoding());
@@ -49,13 +61,16 @@ final class Messages {
         put(to, Property.REPLY_TO, replyTo);
         put(to, Property.TTL, from.expiration() == null ? null : ttlMillis(from.expiration()));
         put(to, Property.MESSAGE_ID, from.messageId());
-        put(to, Property.TIMESTAMP, from.timestampSeconds() == null ? null : time(from.timestampSeconds()));
+        put(
+                to,
+                Property.TIMESTAMP,
+                from.timestampSeconds() == null ? null : Instant.ofEpochSecond(from.timestampSeconds()));
         put(to, Property.TYPE, from.type());
         put(to, Property.USER_ID, from.userId());
         put(to, Property.APP_ID, from.appId());
         put(to, Property.CLUSTER_ID, from.clusterId());
         try {
-            return new QueueMessage(key, content.body(), new MessageFields(to, visible(from), Map.of()).toRecord());
+            return new MessageFields(to, visible(from), Map.of()).toRecord();
         } catch (IllegalArgumentException malformed) {
             throw PRECONDITION_FAILED.because(String.valueOf(malformed.getMessage()));
         }
@@ -78,20 +93,33 @@ final class Messages {
     static Outgoing outgoing(String queue, QueueDelivery delivery) {
         QueueMessage message = delivery.message();
         MessageFields fields = MessageFields.of(message.headers());
-        Map<String, @Nullable Object> headers = new LinkedHashMap<>(fields.headers());
-        if (delivery.failures() > 0) headers.put(DELIVERY_COUNT, (long) delivery.failures());
+        Properties properties = properties(fields, delivery.failures());
         ByteString key = message.key();
         return new Outgoing(
                 Objects.requireNonNullElse(fields.text(Property.EXCHANGE), ""),
                 key == null ? queue : key.toStringUtf8(),
                 new Content(
-                        fields.properties().isEmpty() && headers.isEmpty()
-                                ? Properties.NONE
-                                : properties(fields, headers),
+                        HeaderTypes.encodedProperties(message.headers())
+                                .map(published -> exact(properties, published))
+                                .orElse(properties),
                         message.body()));
     }
 
-    private static Properties properties(MessageFields fields, Map<String, @Nullable Object> headers) {
+    /** Any producer can write the header with the published bytes, so malformed ones are ignored. */
+    private static Properties exact(Properties now, ByteString published) {
+        if (published.size() > ENCODED_BYTES_MAX) return now;
+        try {
+            return ExactProperties.restore(
+                    now, published, read -> properties(MessageFields.of(stored(read, read.replyTo())), 0));
+        } catch (AmqpException malformed) {
+            return now;
+        }
+    }
+
+    private static Properties properties(MessageFields fields, int failures) {
+        Map<String, @Nullable Object> headers = new LinkedHashMap<>(fields.headers());
+        if (failures > 0) headers.put(DELIVERY_COUNT, (long) failures);
+        if (fields.properties().isEmpty() && headers.isEmpty()) return Properties.NONE;
         Map<Property, Object> from = fields.properties();
         Map<Property, String> texts = new EnumMap<>(Property.class);
         from.forEach((property, value) -> {
@@ -116,7 +144,8 @@ final class Messages {
                 texts.get(Property.TYPE),
                 texts.get(Property.USER_ID),
                 texts.get(Property.APP_ID),
-                texts.get(Property.CLUSTER_ID));
+                texts.get(Property.CLUSTER_ID),
+                null);
     }
 
     private static Map<String, @Nullable Object> visible(Properties properties) {
@@ -135,12 +164,6 @@ final class Messages {
             throw PRECONDITION_FAILED.because(
                     "invalid expiration '" + expiration + "': it must be a number of milliseconds, in decimal digits");
         return Long.parseLong(expiration);
-    }
-
-    private static Instant time(long seconds) {
-        if (!FieldReader.isTimestamp(seconds))
-            throw PRECONDITION_FAILED.because("the timestamp " + seconds + " is out of range; its unit is seconds");
-        return Instant.ofEpochSecond(seconds);
     }
 
     private static void put(Map<Property, Object> properties, Property property, @Nullable Object value) {

@@ -6,7 +6,9 @@ import akkord.protocol.door.amqp.v091.frame.FieldWriter;
 import akkord.protocol.door.amqp.v091.frame.FrameType;
 import akkord.protocol.door.amqp.v091.frame.FrameWriter;
 import akkord.protocol.door.amqp.v091.frame.MethodId;
+import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ public final class Output {
     public static final Consumer<FieldWriter> NO_FIELDS = fields -> {};
 
     private static final int BUFFER_BYTES = 32 << 10;
+    private static final int NO_CHANNEL = -1;
 
     /** A client that does not read its replies is not read above this. Deliveries do not count: their acks must get through. */
     private static final long UNSENT_REPLY_BYTES_MAX = 1 << 20;
@@ -29,6 +32,11 @@ public final class Output {
     private long unsentReplyBytes;
     private long writes;
     private boolean needsFlush;
+
+    /** The channel on which a delivery is partly written, and the frames of that channel that must wait for its end. */
+    private int deliveringChannel = NO_CHANNEL;
+
+    private @Nullable ByteBuf postponed;
 
     /** @param onDrained runs when {@link #isCongested} may have ended */
     public Output(Channel socket, Runnable onDrained) {
@@ -45,17 +53,54 @@ public final class Output {
     }
 
     public void write(int channel, MethodId id, Consumer<FieldWriter> fields, @Nullable Content content) {
-        ByteBuf out = buffer();
+        boolean waits = channel == deliveringChannel;
+        int bytes = append(waits ? postponed() : buffer(), frames -> {
+            frames.method(channel, id, fields);
+            if (content != null) frames.content(channel, content, frameBytesMax);
+        });
+        if (waits) return;
+        bufferedReplyBytes += bytes;
+        passIfFull();
+    }
+
+    /** Writes {@code basic.deliver} without its body. One delivery at a time. */
+    void beginDelivery(int channel, Consumer<FieldWriter> fields, Content content) {
+        append(buffer(), frames -> frames.method(channel, MethodId.BASIC_DELIVER, fields)
+                .header(channel, content));
+        deliveringChannel = channel;
+    }
+
+    void continueDelivery(ByteString body, boolean isLast) {
+        append(buffer(), frames -> frames.body(deliveringChannel, body, frameBytesMax));
+        if (isLast) deliveringChannel = NO_CHANNEL;
+        if (isLast && postponed != null) {
+            bufferedReplyBytes += postponed.readableBytes();
+            buffer().writeBytes(postponed);
+            postponed.release();
+            postponed = null;
+        }
+        passIfFull();
+    }
+
+    /** Writes all of the frames or none, and returns their size. */
+    private static int append(ByteBuf out, Consumer<FrameWriter> frames) {
         int start = out.writerIndex();
         try {
-            FrameWriter frames = new FrameWriter(out).method(channel, id, fields);
-            if (content != null) frames.content(channel, content, frameBytesMax);
+            frames.accept(new FrameWriter(out));
         } catch (RuntimeException | OutOfMemoryError incomplete) {
             out.writerIndex(start);
             throw incomplete;
         }
-        if (id != MethodId.BASIC_DELIVER) bufferedReplyBytes += out.writerIndex() - start;
-        if (out.writerIndex() >= BUFFER_BYTES) pass();
+        return out.writerIndex() - start;
+    }
+
+    private ByteBuf postponed() {
+        if (postponed == null) postponed = Unpooled.buffer();
+        return postponed;
+    }
+
+    private void passIfFull() {
+        if (buffer().writerIndex() >= BUFFER_BYTES) pass();
     }
 
     /** Writes {@code connection.close} on channel 0, and otherwise {@code channel.close}. */
@@ -76,7 +121,7 @@ public final class Output {
     }
 
     public boolean isCongested() {
-        return unsentReplyBytes > UNSENT_REPLY_BYTES_MAX;
+        return unsentReplyBytes + (postponed == null ? 0 : postponed.readableBytes()) > UNSENT_REPLY_BYTES_MAX;
     }
 
     /** Grows with every buffer that goes to the socket. */

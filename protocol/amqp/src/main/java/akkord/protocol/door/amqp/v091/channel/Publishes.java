@@ -16,12 +16,13 @@ import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueMessage;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +32,12 @@ final class Publishes {
 
     private static final Logger LOG = LoggerFactory.getLogger(Publishes.class);
 
-    /** @param mandatory the command, if the message must be returned when it is unroutable */
+    /**
+     * @param tag 0 without confirms
+     * @param mandatory the command, if the message must be returned when it is unroutable
+     */
     private record InFlight(
+            long tag,
             CompletableFuture<Routed> result,
             long heapBytes,
             boolean isToDefaultExchange,
@@ -40,7 +45,11 @@ final class Publishes {
 
     private final ChannelContext channel;
     private final Session session;
-    private final Deque<InFlight> inFlight = new ArrayDeque<>(0);
+    /** Filled by the threads that complete the publishes. */
+    private final Queue<InFlight> completed = new ConcurrentLinkedQueue<>();
+
+    private final AtomicBoolean isWakeDue = new AtomicBoolean();
+
     private final Confirms confirms = new Confirms();
 
     /** One element for each message of the transaction: its command if it is mandatory. */
@@ -48,10 +57,7 @@ final class Publishes {
 
     private long uncommittedBytes;
     private @Nullable Transaction transaction;
-    private boolean awaitsFirst;
-    /** A later confirm could cover the refused message, so none is sent. */
-    private boolean hasRefused;
-
+    private int inFlight;
     private boolean hasWarned;
 
     Publishes(ChannelContext channel) {
@@ -77,9 +83,15 @@ final class Publishes {
                 session.host().publish(request.exchange(), message, moreKeys).toCompletableFuture();
         Throwable failure = Failures.causeOf(result);
         if (failure != null) tolerate(failure, request.exchange().isEmpty());
-        inFlight.add(
-                new InFlight(result, command.heapBytes(), request.exchange().isEmpty(), mandatory));
+        long tag = channel.state().mode() == ChannelState.Mode.CONFIRM ? confirms.started() : 0;
+        InFlight started = new InFlight(
+                tag, result, command.heapBytes(), request.exchange().isEmpty(), mandatory);
+        inFlight++;
         session.window().started(command.heapBytes());
+        result.whenComplete((routed, refused) -> {
+            completed.add(started);
+            if (!isWakeDue.getAndSet(true)) session.eventLoop().execute(channel.wake());
+        });
     }
 
     private Content checked(Method.Publish request, @Nullable Content content) {
@@ -118,18 +130,13 @@ final class Publishes {
         hasWarned = true;
     }
 
-    /** Sends the returns and confirms of the publishes that are complete, in their order. */
+    /** Sends the returns and confirms of the publishes that are complete. */
     void report() {
-        for (InFlight first = inFlight.peek(); first != null; first = inFlight.peek()) {
-            if (!first.result().isDone()) {
-                if (!awaitsFirst) channel.wakeAfter(first.result());
-                awaitsFirst = true;
-                break;
-            }
-            inFlight.remove();
-            awaitsFirst = false;
-            session.window().finished(first.heapBytes());
-            if (!hasRefused) report(first);
+        isWakeDue.set(false);
+        for (InFlight next = completed.poll(); next != null; next = completed.poll()) {
+            inFlight--;
+            session.window().finished(next.heapBytes());
+            report(next);
         }
         for (Confirms.Confirm confirm : confirms.takeUnsent())
             channel.send(
@@ -143,9 +150,9 @@ final class Publishes {
             if (failure == null)
                 returnIfUnroutable(publish.mandatory(), publish.result().join());
             else tolerate(failure, publish.isToDefaultExchange());
-            if (channel.state().mode() == ChannelState.Mode.CONFIRM) confirms.add(failure == null);
+            if (publish.tag() != 0) confirms.finished(publish.tag(), failure == null);
         } catch (AmqpException refused) {
-            hasRefused = true;
+            // Its number stays open, so no later confirm covers it.
             channel.fail().accept(refused, MethodId.BASIC_PUBLISH);
         }
     }
@@ -189,7 +196,7 @@ final class Publishes {
     }
 
     boolean isIdle() {
-        return inFlight.isEmpty();
+        return inFlight == 0;
     }
 
     /** Without the publishes in flight, which the window counts. */

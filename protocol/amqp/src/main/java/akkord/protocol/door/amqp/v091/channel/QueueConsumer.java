@@ -1,18 +1,12 @@
 package akkord.protocol.door.amqp.v091.channel;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.exchange.Transaction;
-import akkord.protocol.services.queue.DeliveryListener;
-import akkord.protocol.services.queue.QueueDelivery;
+import akkord.protocol.services.queue.DeliveryBuffer;
 import akkord.protocol.services.queue.Subscription;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A channel's subscription to one queue, for a consumer or for {@code basic.get}. It outlives its cancellation until the client has
- * settled its messages. Event loop only, except for the methods of {@link DeliveryListener}.
+ * settled its messages. Event loop only.
  */
-final class QueueConsumer implements DeliveryListener {
+final class QueueConsumer {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueConsumer.class);
 
@@ -40,11 +34,11 @@ final class QueueConsumer implements DeliveryListener {
 
     final boolean noAck;
 
-    private final Executor eventLoop;
+    /** The consumer's own prefetch; 0 for no limit. */
+    int prefetch;
+
+    final DeliveryBuffer waiting;
     private final Owner owner;
-    private final Deque<QueueDelivery> waiting = new ArrayDeque<>(0);
-    /** Completes when the waiting messages are written, which makes the queue deliver the next. */
-    private CompletableFuture<Void> written = completedFuture(null);
 
     private @Nullable Subscription subscription;
     private @Nullable Throwable endReason;
@@ -60,8 +54,8 @@ final class QueueConsumer implements DeliveryListener {
         this.queue = queue;
         this.tag = tag;
         this.noAck = noAck;
-        this.eventLoop = eventLoop;
         this.owner = owner;
+        waiting = new DeliveryBuffer(eventLoop, this::onMessages, this::onCancelled);
     }
 
     /** Passes on the events that came before the subscription was known. */
@@ -75,39 +69,17 @@ final class QueueConsumer implements DeliveryListener {
         return Objects.requireNonNull(subscription);
     }
 
-    @Override
-    public CompletionStage<?> deliver(Subscription from, List<QueueDelivery> deliveries) {
-        CompletableFuture<Void> taken = new CompletableFuture<>();
-        eventLoop.execute(() -> {
-            written = taken;
-            waiting.addAll(deliveries);
-            if (isCancelled || waiting.isEmpty()) releaseWaiting(from);
-            else if (subscription != null) owner.onMessages(this);
-        });
-        return taken;
+    private void onMessages() {
+        if (subscription != null) owner.onMessages(this);
     }
 
-    @Override
-    public void cancelled(Throwable reason) {
-        eventLoop.execute(() -> {
-            endReason = reason;
-            waiting.clear();
-            written.complete(null);
-            if (subscription != null) owner.onEnded(this, reason);
-        });
+    private void onCancelled(Throwable reason) {
+        endReason = reason;
+        if (subscription != null) owner.onEnded(this, reason);
     }
 
-    /** The next message for the client. The caller settles it in the end, or closes the consumer. */
-    @Nullable
-    QueueDelivery poll() {
-        QueueDelivery next = waiting.poll();
-        if (next == null) return null;
-        unsettled++;
-        if (waiting.isEmpty()) written.complete(null);
-        return next;
-    }
-
-    void pulled() {
+    /** The client gets one more message. The caller settles it in the end, or closes the consumer. */
+    void delivered() {
         unsettled++;
     }
 
@@ -127,7 +99,7 @@ final class QueueConsumer implements DeliveryListener {
     }
 
     /**
-     * A settlement fails only if the subscription has ended, which {@link #cancelled} reports.
+     * A settlement fails only if the subscription has ended, which {@link Owner#onEnded} reports.
      *
      * @return completes when the messages that were not acknowledged are back in their queue; never fails
      */
@@ -143,7 +115,7 @@ final class QueueConsumer implements DeliveryListener {
     CompletionStage<?> cancel() {
         isCancelled = true;
         CompletionStage<?> stopped = quietly(subscription().prefetch(0));
-        releaseWaiting(subscription());
+        waiting.stop(unseen -> quietly(subscription().settle(unseen, Outcome.RELEASE)));
         return stopped;
     }
 
@@ -164,18 +136,11 @@ final class QueueConsumer implements DeliveryListener {
     /** Requeues the unsettled messages. Never fails. */
     CompletionStage<Void> close() {
         if (!isCancelled && !waiting.isEmpty()) cancel();
+        waiting.stop(late -> {});
         isCancelled = true;
         isClosed = true;
         sendSettlements();
         return quietly(subscription().close());
-    }
-
-    /** Messages that the client has never seen do not count towards the delivery limit. */
-    private void releaseWaiting(Subscription from) {
-        if (!waiting.isEmpty())
-            quietly(from.settle(waiting.stream().map(QueueDelivery::id).toList(), Outcome.RELEASE));
-        waiting.clear();
-        written.complete(null);
     }
 
     CompletionStage<Void> quietly(CompletionStage<Void> call) {

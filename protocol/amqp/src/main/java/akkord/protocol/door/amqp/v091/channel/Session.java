@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
  *
  * @param user the only allowed value of the property {@code user-id}
  * @param notifiesCancel whether the client understands a {@code basic.cancel} from the node
+ * @param changesPrefetch whether {@code basic.qos} without {@code global} also changes the client's running consumers
  * @param bodyBytesMax for the error that names it
  * @param consumersMax of one channel
  */
@@ -18,5 +19,6 @@ public record Session(
         Executor eventLoop,
         String user,
         boolean notifiesCancel,
+        boolean changesPrefetch,
         int bodyBytesMax,
         int consumersMax) {}

@@ -1,6 +1,5 @@
 package akkord.protocol.door.amqp.v091.channel;
 
-import static akkord.protocol.door.amqp.v091.frame.ReplyCode.ACCESS_REFUSED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_FOUND;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.PRECONDITION_FAILED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.RESOURCE_LOCKED;
@@ -16,6 +15,7 @@ import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.exchange.ExchangeType;
 import akkord.protocol.queue.QueueCounts;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.field.FieldTable;
 import akkord.protocol.queue.field.QueueArguments;
@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The methods that declare, bind and delete queues and exchanges. Event loop only. */
 final class Topology {
-
-    private static final String RESERVED_PREFIX = "amq.";
 
     private final ChannelContext channel;
     private final Exchanges exchanges;
@@ -124,9 +122,7 @@ final class Topology {
     }
 
     private CompletionStage<QueueInfo> createQueue(Method.QueueDeclare request) {
-        if (request.queue().startsWith(RESERVED_PREFIX))
-            throw ACCESS_REFUSED.because(
-                    "the queue's name '" + request.queue() + "' has the reserved prefix '" + RESERVED_PREFIX + "'");
+        QueueName.requireUnreserved(request.queue());
         CompletionStage<QueueInfo> declared = queues.declare(
                 request.queue(),
                 QueueArguments.options(

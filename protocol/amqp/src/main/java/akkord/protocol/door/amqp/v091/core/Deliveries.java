@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The delivery tags of a channel, its unacknowledged messages, and its prefetch limits.
+ * The delivery tags of a channel, its unacknowledged messages, and its prefetch.
  *
  * @param <C> identifies a consumer to the caller
  */
@@ -28,16 +28,19 @@ public final class Deliveries<C> {
     private int prefetched;
 
     private int channelPrefetch;
-    private int consumerPrefetch;
 
-    /** The tag of a message that needs no acknowledgement. */
+    /** The tag of the next message. */
     public long nextTag() {
         return ++lastTag;
     }
 
     /** Returns the message's tag. */
     public long add(C consumer, long messageId, boolean isPulled) {
-        long tag = nextTag();
+        return add(nextTag(), consumer, messageId, isPulled);
+    }
+
+    /** Adds a message that has got its tag before its last piece was written. */
+    public long add(long tag, C consumer, long messageId, boolean isPulled) {
         open.put(tag, new Unacknowledged<>(tag, consumer, messageId, isPulled));
         if (!isPulled) prefetched++;
         return tag;
@@ -73,18 +76,13 @@ public final class Deliveries<C> {
         channelPrefetch = count;
     }
 
-    /** @param count 0 for no limit */
-    public void limitEachConsumer(int count) {
-        consumerPrefetch = count;
-    }
-
     /** Whether the channel's limit allows another delivery. */
     public boolean hasRoom() {
         return channelPrefetch == 0 || prefetched < channelPrefetch;
     }
 
-    /** The most messages that one consumer may take from its queue; 0 for no limit. */
-    public int prefetchOfConsumer() {
+    /** The most messages that a consumer with its own limit may take from its queue. In both numbers 0 stands for no limit. */
+    public int prefetchOfConsumer(int consumerPrefetch) {
         if (channelPrefetch == 0 || consumerPrefetch == 0) return Math.max(channelPrefetch, consumerPrefetch);
         return Math.min(channelPrefetch, consumerPrefetch);
     }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the fields of one frame, and throws SYNTAX_ERROR for a malformed one. Tables have RabbitMQ's type codes. Their values are null,
  * Boolean, Byte, Short, Integer, Long, Float, Double, BigDecimal, String, ByteString, Instant, List and Map. An unsigned number becomes
- * the next wider type, and a long string that is not UTF-8 becomes a ByteString.
+ * the next wider type, and a long string that is not UTF-8 becomes a ByteString. {@link #isExact} tells whether
+ * anything like that was read.
  */
 public final class FieldReader {
 
@@ -26,6 +27,7 @@ public final class FieldReader {
     private final ByteBuf in;
     private final int depthMax;
     private int values;
+    private boolean isExact = true;
 
     /** @param depthMax how deeply tables and arrays may be nested */
     public FieldReader(ByteBuf in, int depthMax) {
@@ -33,9 +35,23 @@ public final class FieldReader {
         this.depthMax = depthMax;
     }
 
-    /** Whether the time can be stored in milliseconds. */
-    public static boolean isTimestamp(long seconds) {
-        return seconds <= TIMESTAMP_SECONDS_MAX && seconds >= -TIMESTAMP_SECONDS_MAX;
+    /** Whether writing the values that were read gives the same bytes, also after a queue has stored them. */
+    boolean isExact() {
+        return isExact;
+    }
+
+    private <T> T inexact(T value) {
+        isExact = false;
+        return value;
+    }
+
+    int position() {
+        return in.readerIndex();
+    }
+
+    /** A copy of the bytes that were read from that {@link #position} on. */
+    ByteString since(int position) {
+        return ByteString.copyFrom(in.nioBuffer(position, in.readerIndex() - position));
     }
 
     /** The number of values in the tables that were read. */
@@ -67,6 +83,21 @@ public final class FieldReader {
         return in.readCharSequence(length, UTF_8).toString();
     }
 
+    /** A short string of a message, which may have any bytes. Those that are not UTF-8 are replaced. */
+    String shortText() {
+        int length = octet();
+        isExact &= isText(length);
+        return in.readCharSequence(length, UTF_8).toString();
+    }
+
+    /** A time in seconds. One that cannot be stored in milliseconds becomes the nearest that can. */
+    long seconds() {
+        long seconds = longLong();
+        long nearest = Math.max(-TIMESTAMP_SECONDS_MAX, Math.min(seconds, TIMESTAMP_SECONDS_MAX));
+        isExact &= nearest == seconds;
+        return nearest;
+    }
+
     public ByteString longString() {
         return bytes(length());
     }
@@ -84,7 +115,14 @@ public final class FieldReader {
         if (length == 0) return Map.of();
         Map<String, @Nullable Object> table = new LinkedHashMap<>();
         int end = in.readerIndex() + length;
-        while (hasMore(end, depth)) table.put(shortString(), value(depth));
+        String previous = "";
+        while (hasMore(end, depth)) {
+            String name = shortText();
+            // A queue stores the members of an inner table sorted.
+            isExact &= !table.containsKey(name) && (depth == 1 || previous.compareTo(name) <= 0);
+            table.put(name, value(depth));
+            previous = name;
+        }
         return table;
     }
 
@@ -103,23 +141,26 @@ public final class FieldReader {
         return in.readerIndex() < end;
     }
 
-    private @Nullable Object value(int depth) {
+    @Nullable
+    Object value(int depth) {
         values++;
         int type = octet();
         return switch (type) {
             case 'V' -> null;
-            case 't' -> octet() != 0;
+            case 't' -> flag(octet());
             case 'b' -> require(1).readByte();
-            case 'B' -> (short) octet();
-            case 's', 'U' -> require(2).readShort();
-            case 'u' -> shortInt();
+            case 'B' -> inexact((short) octet());
+            case 's' -> require(2).readShort();
+            case 'U' -> inexact(require(2).readShort());
+            case 'u' -> inexact(shortInt());
             case 'I' -> require(4).readInt();
-            case 'i' -> longInt();
-            case 'l', 'L' -> longLong();
-            case 'f' -> require(4).readFloat();
-            case 'd' -> require(8).readDouble();
+            case 'i' -> inexact(longInt());
+            case 'l' -> longLong();
+            case 'L' -> inexact(longLong());
+            case 'f' -> number(require(4).readFloat());
+            case 'd' -> number(require(8).readDouble());
             case 'D' -> decimal();
-            case 'T' -> timestamp();
+            case 'T' -> Instant.ofEpochSecond(seconds());
             case 'S' -> text(length());
             case 'x' -> longString();
             case 'A' -> array(length(), depth + 1);
@@ -133,15 +174,18 @@ public final class FieldReader {
         return BigDecimal.valueOf(require(4).readInt(), scale);
     }
 
-    private Instant timestamp() {
-        long seconds = longLong();
-        if (!isTimestamp(seconds))
-            throw SYNTAX_ERROR.because("a timestamp in a table is out of range; its unit is seconds");
-        return Instant.ofEpochSecond(seconds);
+    private boolean flag(int octet) {
+        isExact &= octet <= 1;
+        return octet != 0;
+    }
+
+    /** The text of a NaN does not have its bits. */
+    private Number number(Number value) {
+        return Double.isNaN(value.doubleValue()) ? inexact(value) : value;
     }
 
     private Object text(int length) {
-        return isText(length) ? in.readCharSequence(length, UTF_8).toString() : bytes(length);
+        return isText(length) ? in.readCharSequence(length, UTF_8).toString() : inexact(bytes(length));
     }
 
     private boolean isText(int length) {

@@ -87,7 +87,7 @@ public final class FieldWriter {
         return endLength(start);
     }
 
-    private FieldWriter value(@Nullable Object value) {
+    FieldWriter value(@Nullable Object value) {
         if (value == null) return octet('V');
         if (value instanceof String text) return octet('S').longString(text);
         if (value instanceof Boolean flag) return octet('t').bit(flag);

@@ -21,17 +21,26 @@ public final class FrameWriter {
         return end(start);
     }
 
-    /** The header cannot be split, so it may exceed {@code frameBytesMax}. */
     public FrameWriter content(int channel, Content content, int frameBytesMax) {
-        ByteString body = content.body();
+        return header(channel, content).body(channel, content.body(), frameBytesMax);
+    }
+
+    /** The header cannot be split, so it may exceed the connection's largest frame. */
+    public FrameWriter header(int channel, Content content) {
         int start = begin(FrameType.HEADER, channel);
         content.properties()
-                .write(fields.shortInt(MethodId.BASIC_CLASS).shortInt(0).longLong(body.size()));
-        end(start);
+                .write(fields.shortInt(MethodId.BASIC_CLASS)
+                        .shortInt(0)
+                        .longLong(content.body().size()));
+        return end(start);
+    }
+
+    /** Writes a body, or a part of one. */
+    public FrameWriter body(int channel, ByteString body, int frameBytesMax) {
         int pieceBytes = frameBytesMax - FrameType.OVERHEAD_BYTES;
         out.ensureWritable(body.size() + (body.size() / pieceBytes + 1) * FrameType.OVERHEAD_BYTES);
         for (int from = 0; from < body.size(); from += pieceBytes) {
-            start = begin(FrameType.BODY, channel);
+            int start = begin(FrameType.BODY, channel);
             fields.bytes(body.substring(from, Math.min(body.size(), from + pieceBytes)));
             end(start);
         }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.door.amqp.v10.codec.AmqpException;
 import akkord.protocol.exchange.Exchange;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.exchange.VirtualHost;
 import java.util.Set;
@@ -51,6 +52,7 @@ public final class Destinations {
                 .thenCompose(found -> {
                     if (found.isPresent()) return completedFuture(found.get());
                     if (!queue.isCreated()) throw missing("queue", queue.name());
+                    QueueName.requireUnreserved(queue.name());
                     return host.queues().declare(queue.name(), QueueOptions.DURABLE);
                 })
                 .thenRun(() -> {

@@ -7,18 +7,15 @@ import akkord.protocol.door.amqp.v10.message.OutgoingMessage;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.ConsumeOptions;
-import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.DeliveryBuffer;
 import akkord.protocol.services.queue.QueueDelivery;
-import akkord.protocol.services.queue.Subscription;
 import com.google.protobuf.ByteString;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -52,10 +49,7 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
     private final OutgoingTransfers transfers;
     private final Drain drain;
     private final Runnable write = this::write;
-    private final Queue<QueueDelivery> waiting = new ArrayDeque<>(0);
-
-    /** Completes when no message waits, which lets the queue deliver the next batch. */
-    private CompletableFuture<Void> written = completedFuture(null);
+    private final DeliveryBuffer waiting;
 
     private volatile @Nullable HeldMessages held;
     private @Nullable SentMessage sending;
@@ -83,13 +77,14 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
         transfers =
                 new OutgoingTransfers(sender, loop::isWritable, context.memory().state()::reserve);
         drain = new Drain(sender, loop, this);
+        waiting = new DeliveryBuffer(loop::execute, () -> loop.whenWritable(write), this::cancel);
     }
 
     /** Any thread. */
     CompletionStage<?> consume(String queue, ConsumeOptions options) {
         return context.host()
                 .queues()
-                .consume(queue, options, new Deliveries())
+                .consume(queue, options, waiting)
                 .thenAccept(started -> held = new HeldMessages(
                         started, options.prefetch(), context.settings().unsettledMax()));
     }
@@ -110,32 +105,37 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
     private void write() {
         if (finished != null || !sender.isLocallyOpen()) return;
         try {
-            while (writeCurrent() && !waiting.isEmpty() && (transfers.canWrite() || transfers.credit() == 0))
+            while (writeCurrent() && (transfers.canWrite() || transfers.credit() == 0) && waiting.peek() != null)
                 startNext();
         } catch (AmqpException tooLarge) {
             fail(tooLarge);
             return;
         }
-        if (isIdle()) written.complete(null);
-        else if (!loop.isWritable()) loop.whenWritable(write);
+        if (!isIdle() && !loop.isWritable()) loop.whenWritable(write);
         drain.advance();
     }
 
     private void startNext() {
-        QueueDelivery next = waiting.element();
+        QueueDelivery next = Objects.requireNonNull(waiting.peek());
         OutgoingMessage message = new OutgoingMessage(next);
         if (!filter.test(message)) {
             refusedInARow++;
             settle(next.id(), ifRefused);
-        } else if (transfers.credit() == 0) giveBack(next.id());
+        } else if (transfers.credit() == 0 || isOverShare()) giveBack(next.id());
         else {
             ByteString encoded = message.encode();
             context.memory().state().add(SENT_BYTES);
             refusedInARow = 0;
             sending = new SentMessage(next.id(), transfers.start(encoded));
             sending.delivery.setLinkedResource(sending);
+            waiting.setPinned(true);
         }
         waiting.remove();
+    }
+
+    /** A link without unsettled messages always gets one, since only its own settlements make it look again. */
+    private boolean isOverShare() {
+        return unsettled > 0 && !context.memory().isWithinShare();
     }
 
     private boolean writeCurrent() {
@@ -143,6 +143,7 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
         SentMessage sent = sending;
         if (sent == null) return true;
         sending = null;
+        waiting.setPinned(false);
         unsettled++;
         if (transfers.isPresettled()) decide(sent, Outcome.ACK);
         else onDisposition(sent.delivery);
@@ -272,7 +273,7 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
 
     @Override
     public CompletableFuture<Void> updatePrefetch() {
-        int credit = drain.stopsPushes() || isReturning ? 0 : transfers.credit();
+        int credit = drain.stopsPushes() || isReturning || isOverShare() ? 0 : transfers.credit();
         long room = credit == 0 ? 0 : Math.max(credit, Math.min(refusedInARow, SCAN_MESSAGES_MAX));
         CompletableFuture<Void> stored = held().flush(finished == null ? unsettled + room : 0);
         stored.exceptionally(failure -> {
@@ -286,6 +287,8 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
     public CompletionStage<Boolean> pull() {
         CompletableFuture<Boolean> isFound = new CompletableFuture<>();
         if (finished != null) return isFound;
+        if (isOverShare())
+            return loop.then(completedFuture(false), (none, failure) -> {}).thenApply(later -> false);
         updatePrefetch();
         loop.then(held().consumer().pull(), (pulled, failure) -> {
             if (failure != null) cancel(failure);
@@ -330,7 +333,6 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
             CompletionStage<?> closed = held().consumer().closeAndRelease();
             settled = settled.thenCombine(closed, (first, second) -> first);
         }
-        written.complete(null);
         if (cancellation == null) finished = settled;
         return finished;
     }
@@ -347,35 +349,13 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
             if (sent.outcome == null) decide(sent, ifUndecided);
             if (loop.isOpen() && !delivery.isSettled()) delivery.settle();
         }
-        for (QueueDelivery unseen : waiting) settle(unseen.id(), Outcome.RELEASE);
-        waiting.clear();
+        waiting.stop(unseen -> {
+            unseen.forEach(id -> settle(id, Outcome.RELEASE));
+            updatePrefetch();
+        });
     }
 
     private HeldMessages held() {
         return Objects.requireNonNull(held, "the consumer has not started");
-    }
-
-    private final class Deliveries implements DeliveryListener {
-
-        @Override
-        public CompletionStage<?> deliver(Subscription from, List<QueueDelivery> deliveries) {
-            CompletableFuture<Void> taken = new CompletableFuture<>();
-            loop.execute(() -> {
-                if (finished != null) {
-                    from.settle(deliveries.stream().map(QueueDelivery::id).toList(), Outcome.RELEASE);
-                    taken.complete(null);
-                    return;
-                }
-                written = taken;
-                waiting.addAll(deliveries);
-                loop.whenWritable(write);
-            });
-            return taken;
-        }
-
-        @Override
-        public void cancelled(Throwable reason) {
-            loop.execute(() -> cancel(reason));
-        }
     }
 }

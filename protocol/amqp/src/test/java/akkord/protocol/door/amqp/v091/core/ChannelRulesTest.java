@@ -45,7 +45,7 @@ class ChannelRulesTest {
     @Test
     void aMultipleConfirmNeverCoversAMessageWithAnotherResult() {
         Confirms confirms = new Confirms();
-        for (boolean isStored : List.of(true, true, false, true)) confirms.add(isStored);
+        for (boolean isStored : List.of(true, true, false, true)) confirms.finished(confirms.started(), isStored);
 
         assertThat(confirms.takeUnsent())
                 .containsExactly(
@@ -53,6 +53,20 @@ class ChannelRulesTest {
                         new Confirms.Confirm(3, false, false),
                         new Confirms.Confirm(4, false, true));
         assertThat(confirms.takeUnsent()).isEmpty();
+    }
+
+    @Test
+    void aPublishThatWaitsHoldsUpNoOtherConfirmAndIsCoveredByNone() {
+        Confirms confirms = new Confirms();
+        long waiting = confirms.started();
+        confirms.finished(confirms.started(), true);
+        confirms.finished(confirms.started(), true);
+        assertThat(confirms.takeUnsent())
+                .containsExactly(new Confirms.Confirm(2, false, true), new Confirms.Confirm(3, false, true));
+
+        confirms.finished(waiting, false);
+
+        assertThat(confirms.takeUnsent()).containsExactly(new Confirms.Confirm(1, false, false));
     }
 
     @Test

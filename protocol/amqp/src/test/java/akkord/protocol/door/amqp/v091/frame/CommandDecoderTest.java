@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -146,9 +147,9 @@ class CommandDecoderTest {
         Map<String, @Nullable Object> headers = new LinkedHashMap<>();
         headers.put("null", null);
         headers.put("numbers", List.of((byte) -1, (short) -2, -3, -4L, 1.5f, 2.5, new BigDecimal("-12.34")));
-        headers.put("table", Map.of("time", Instant.ofEpochSecond(1_700_000_000), "flag", true));
+        headers.put("table", new TreeMap<>(Map.of("time", Instant.ofEpochSecond(1_700_000_000), "flag", true)));
         headers.put("bytes", ByteString.copyFrom(new byte[] {0, -1}));
-        return new Properties("text/plain", "gzip", headers, 2, 9, "c", "r", "100", "m", 17L, "t", "u", "a", "x");
+        return new Properties("text/plain", "gzip", headers, 2, 9, "c", "r", "100", "m", 17L, "t", "u", "a", "x", null);
     }
 
     private void assertRefused(String text) {

@@ -1,0 +1,242 @@
+package akkord.system.amqp;
+
+import static akkord.system.amqp.Rabbit.WITHIN;
+import static akkord.system.amqp.Rabbit.consume;
+import static akkord.system.amqp.Rabbit.send;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.system.Eventually;
+import akkord.system.Ports;
+import akkord.system.RunningNode;
+import akkord.system.amqp.Rabbit.Inbox;
+import akkord.system.stomp.StompClient;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.Delivery;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import javax.net.SocketFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Clients of queues that do not acknowledge, do not read, or publish too much at once, at a node with a small memory budget. */
+@Execution(ExecutionMode.CONCURRENT)
+@ResourceLock("amqp")
+class CarelessClientsTest {
+
+    private static final int PORT = Ports.free();
+    private static final int STOMP_PORT = Ports.free();
+
+    /** More unacknowledged messages than the budget's pool for connections holds, at any door. */
+    private static final int MANY = 120_000;
+
+    private static RunningNode node;
+
+    private final List<Connection> connections = new ArrayList<>();
+    private volatile CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
+    private Channel channel;
+    private String name;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        node = RunningNode.start(
+                folder.resolve("node"),
+                "--amqp-port=" + PORT,
+                "--stomp-port=" + STOMP_PORT,
+                "-Dakkord.stomp.prefetch-max=" + MANY,
+                "-Dakkord.memory.heap-size-max=16m",
+                "-Dakkord.memory.direct-size-max=16m",
+                "-Dakkord.memory.stalled-after=2s");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @BeforeEach
+    void open(TestInfo test) throws Exception {
+        name = test.getTestMethod().orElseThrow().getName();
+        channel = connect(Rabbit.factory(PORT)).createChannel();
+        channel.queueDeclare(name, true, false, false, null);
+    }
+
+    @AfterEach
+    void close() {
+        reading.complete(null);
+        connections.forEach(Connection::abort);
+        assertThat(node.logTail()).doesNotContain(" ERROR ", "Exception");
+    }
+
+    @Test
+    void aConsumerWithoutPrefetchIsPausedUntilItAcknowledgesAndOthersGoOn() throws Exception {
+        for (int count = 0; count < MANY; count++) send(channel, "", name, "");
+        assertThat(channel.messageCount(name)).isEqualTo(MANY);
+        Channel greedy = connect(Rabbit.factory(PORT)).createChannel();
+        Inbox inbox = consume(greedy, name, false);
+        inbox.bodies(20_000);
+
+        try (StompClient stomp = StompClient.open(STOMP_PORT).connect()) {
+            stomp.subscribe("/queue/" + name, "ack:client").bodies(10_000);
+            roundTrip();
+            assertThat(channel.messageCount(name)).isGreaterThan(MANY / 4);
+        }
+
+        for (int count = 20_000; count < MANY; count++) {
+            if (count % 1_000 == 0) greedy.basicAck(count, true);
+            inbox.next();
+        }
+    }
+
+    @Test
+    void workersThatDoNotReadTheirSocketsStayConnectedAndGetEveryMessageWhole() throws Exception {
+        int workers = 6;
+        int prefetch = 4;
+        List<Inbox> inboxes = new ArrayList<>();
+        for (int worker = 0; worker < workers; worker++) {
+            ConnectionFactory factory = Rabbit.factory(PORT);
+            factory.setSocketFactory(new PausingSockets());
+            Channel own = connect(factory).createChannel();
+            own.basicQos(prefetch);
+            inboxes.add(consume(own, name, false));
+        }
+        reading = new CompletableFuture<>();
+        for (int number = 0; number < workers * prefetch; number++)
+            channel.basicPublish("", name, null, body(number, 3 << 20));
+
+        Eventually.holds("the workers hold all messages", WITHIN, () -> channel.messageCount(name) == 0);
+        Eventually.holds("the node has needed their memory", WITHIN, () -> metrics()
+                .lines()
+                .anyMatch(line -> line.matches("akkord_memory_evict.*queue_messages.* ([3-9]|\\d\\d+)")));
+        roundTrip();
+        reading.complete(null);
+
+        List<Integer> numbers = new ArrayList<>();
+        for (Inbox inbox : inboxes)
+            for (int count = 0; count < prefetch; count++) {
+                Delivery next = inbox.next();
+                numbers.add((int) next.getBody()[0]);
+                assertThat(Arrays.equals(next.getBody(), body(next.getBody()[0], 3 << 20)))
+                        .isTrue();
+                assertThat(next.getEnvelope().isRedeliver()).isFalse();
+            }
+        assertThat(numbers).doesNotHaveDuplicates();
+        assertThat(connections).allMatch(Connection::isOpen);
+    }
+
+    @Test
+    void largePublishesOfManyClientsWaitForMemoryAndAreAllConfirmed() throws Exception {
+        int publishers = 8;
+        ExecutorService threads = Executors.newFixedThreadPool(publishers);
+        try {
+            List<Channel> channels = new ArrayList<>();
+            while (channels.size() < publishers)
+                channels.add(connect(Rabbit.factory(PORT)).createChannel());
+            List<Future<Boolean>> confirmed = new ArrayList<>();
+            for (int publisher = 0; publisher < publishers; publisher++) {
+                Channel own = channels.get(publisher);
+                byte[] body = body(publisher, (1 + publisher) << 20);
+                own.confirmSelect();
+                confirmed.add(threads.submit(() -> {
+                    for (int count = 0; count < 3; count++) own.basicPublish("", name, null, body);
+                    return own.waitForConfirms(WITHIN.toMillis());
+                }));
+            }
+            for (Future<Boolean> each : confirmed) assertThat(each.get()).isTrue();
+        } finally {
+            threads.shutdownNow();
+        }
+        assertThat(channel.queueDelete(name).getMessageCount()).isEqualTo(3 * publishers);
+    }
+
+    private static String metrics() throws IOException {
+        try (InputStream page =
+                URI.create("http://" + node.server() + "/metrics").toURL().openStream()) {
+            return Rabbit.text(page.readAllBytes());
+        }
+    }
+
+    /** A new client sends a message through a durable queue. */
+    private void roundTrip() throws Exception {
+        Channel own = connect(Rabbit.factory(PORT)).createChannel();
+        own.queueDeclare(name + "-other", true, false, false, null);
+        send(own, "", name + "-other", "hello");
+        assertThat(consume(own, name + "-other", true).bodies(1)).containsExactly("hello");
+    }
+
+    private Connection connect(ConnectionFactory factory) throws Exception {
+        connections.add(factory.newConnection());
+        return connections.get(connections.size() - 1);
+    }
+
+    private static byte[] body(int number, int bytes) {
+        byte[] body = new byte[bytes];
+        new Random(number).nextBytes(body);
+        body[0] = (byte) number;
+        return body;
+    }
+
+    /** Sockets with a small buffer, which are not read while {@link #reading} is incomplete. */
+    private final class PausingSockets extends SocketFactory {
+
+        @Override
+        public Socket createSocket() throws IOException {
+            Socket socket = new Socket() {
+                @Override
+                public InputStream getInputStream() throws IOException {
+                    return new FilterInputStream(super.getInputStream()) {
+                        @Override
+                        public int read(byte[] bytes, int from, int length) throws IOException {
+                            reading.join();
+                            return super.read(bytes, from, length);
+                        }
+                    };
+                }
+            };
+            socket.setReceiveBufferSize(64 << 10);
+            return socket;
+        }
+
+        @Override
+        public Socket createSocket(String host, int port) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(String host, int port, InetAddress local, int localPort) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
