@@ -110,6 +110,7 @@ public final class Balancer {
         Plan plan = new Plan(survey, new MoveSlots(survey));
         Planner planner = new Planner(plan);
         planner.evacuate();
+        planner.addReplicas();
         boolean yields = isOperatorAtWork(plan);
         if (evensOut && !yields) planner.evenOut();
         boolean moving = !plan.moves().isEmpty() || plan.partitions.stream().anyMatch(one -> one.image.balancing());
@@ -145,6 +146,7 @@ public final class Balancer {
         Plan plan = new Plan(survey, move -> count.incrementAndGet() <= limits.plannedMovesMax());
         Planner planner = new Planner(plan);
         planner.evacuate();
+        planner.addReplicas();
         if (survey.awaited().isEmpty()) planner.evenOut();
         String otherwise = isOperatorAtWork(plan) ? "an operator's reassignment is under way" : "";
         return new PlanSummary(plan).status(waitsFor(survey, nowMillis).orElse(otherwise));

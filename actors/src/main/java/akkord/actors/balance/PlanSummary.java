@@ -45,11 +45,13 @@ final class PlanSummary {
     private void addUnderWay(PlannedPartition partition) {
         PartitionImage image = partition.image;
         List<Integer> from = image.targetReplicas();
-        for (int index = 0; index < image.addingReplicas().size(); index++)
-            from = PlannedPartition.exchange(
-                    from,
-                    image.addingReplicas().get(index),
-                    image.removingReplicas().get(index));
+        for (int index = 0; index < image.addingReplicas().size(); index++) {
+            int added = image.addingReplicas().get(index);
+            from = index < image.removingReplicas().size()
+                    ? PlannedPartition.exchange(
+                            from, added, image.removingReplicas().get(index))
+                    : from.stream().filter(node -> node != added).toList();
+        }
         moves.add(new PlannedMove(
                 partition.name,
                 from,

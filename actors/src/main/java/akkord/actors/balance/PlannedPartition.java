@@ -2,6 +2,7 @@ package akkord.actors.balance;
 
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.ReplicaGoals;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,16 +17,20 @@ final class PlannedPartition {
     final PartitionImage image;
     final PartitionLoad load;
 
+    /** See {@link ReplicaGoals#of}. */
+    final int replicasWanted;
+
     /** The topic's replica count per node; shared by all partitions of the topic. */
     private final Map<Integer, Integer> topicReplicas;
 
     private List<Integer> replicas = List.of();
 
-    private PlannedPartition(TopicImage topic, int number, LoadHistory loads, Map<Integer, Integer> topicReplicas) {
+    private PlannedPartition(TopicImage topic, int number, Survey survey, Map<Integer, Integer> topicReplicas) {
         this.id = new PartitionId(topic.id(), number);
         this.name = new TopicPartition(topic.name(), number);
         this.image = topic.partitions().get(number);
-        this.load = loads.of(id);
+        this.load = survey.loads().of(id);
+        this.replicasWanted = ReplicaGoals.of(topic, survey.settings().safeReplicas());
         this.topicReplicas = topicReplicas;
     }
 
@@ -38,7 +43,7 @@ final class PlannedPartition {
         for (TopicImage topic : new TreeMap<>(survey.image().topics()).values()) {
             Map<Integer, Integer> topicReplicas = new HashMap<>();
             for (int number = 0; number < topic.partitions().size(); number++) {
-                PlannedPartition partition = new PlannedPartition(topic, number, survey.loads(), topicReplicas);
+                PlannedPartition partition = new PlannedPartition(topic, number, survey, topicReplicas);
                 partition.place(partition.image.targetReplicas());
                 all.add(partition);
             }

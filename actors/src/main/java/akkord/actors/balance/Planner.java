@@ -1,6 +1,7 @@
 package akkord.actors.balance;
 
 import akkord.protocol.balance.ReplicationQuota;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import java.util.ArrayList;
@@ -37,6 +38,30 @@ final class Planner {
         lessUrgent.forEach(this::evacuate);
     }
 
+    /** Adds the replicas that queues and the cluster's own topics lack, where there are nodes for them. */
+    void addReplicas() {
+        if (!survey.image().allows(Feature.GROWING_REPLICAS)) return;
+        for (PlannedPartition partition : plan.partitions) {
+            List<Integer> present = partition.replicas();
+            if (present.size() >= partition.replicasWanted
+                    || !partition.isMovable()
+                    || !plan.receivers.containsAll(present)) continue;
+            List<Integer> target = new ArrayList<>(present);
+            while (target.size() < partition.replicasWanted) {
+                Optional<Integer> next = successor(partition, target, PartitionImage.NO_LEADER);
+                if (next.isEmpty()) break;
+                target.add(next.get());
+            }
+            if (target.size() > present.size())
+                plan.add(new Move(
+                        partition,
+                        present,
+                        List.copyOf(target),
+                        false,
+                        "it should have " + partition.replicasWanted + " replicas"));
+        }
+    }
+
     /** Spreads replicas over racks, then the load over nodes. Each stage runs only if no earlier move has to wait. */
     void evenOut() {
         List<PlannedPartition> movable = plan.partitions.stream()
@@ -55,8 +80,14 @@ final class Planner {
             if (why == null && survey.history().isStalled(partition.id, node))
                 why = "the copy on node " + node + " has stalled";
             if (why == null || image.reliesOn(node)) continue;
-            List<Integer> back = PlannedPartition.exchange(
-                    image.targetReplicas(), node, image.removingReplicas().get(0));
+            List<Integer> back = image.removingReplicas().isEmpty()
+                    ? image.targetReplicas().stream()
+                            .filter(other -> other != node)
+                            .toList()
+                    : PlannedPartition.exchange(
+                            image.targetReplicas(),
+                            node,
+                            image.removingReplicas().get(0));
             return plan.add(new Move(partition, image.targetReplicas(), back, false, "called off, " + why));
         }
         return false;
@@ -127,10 +158,12 @@ final class Planner {
     /**
      * Chooses the replacement node: first one that still has the records, then by fewest replicas of the partition on
      * its rack, then by least added load.
+     *
+     * @param leaving no replica if one is to be added
      */
     private Optional<Integer> successor(PlannedPartition partition, List<Integer> replicas, int leaving) {
         List<Integer> holders = partition.image.removingReplicas();
-        int position = replicas.indexOf(leaving);
+        int position = replicas.contains(leaving) ? replicas.indexOf(leaving) : replicas.size();
         return plan.receivers.stream()
                 .filter(node -> !replicas.contains(node) && (holders.contains(node) || plan.hasRoom(node, partition)))
                 .min(Comparator.comparing((Integer node) -> !holders.contains(node))

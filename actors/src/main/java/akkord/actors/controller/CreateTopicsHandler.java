@@ -100,8 +100,9 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                     .map(nodes -> Leadership.first(nodes, live)
                             .withPinned(!topic.assignment().isEmpty()))
                     .toList();
-            TopicImage image =
-                    new TopicImage(topic.name(), rules.topicIds().get(), topic.internal(), topic.config(), partitions);
+            TopicImage image = new TopicImage(
+                            topic.name(), rules.topicIds().get(), topic.internal(), topic.config(), partitions)
+                    .withReplicasWanted(topic.replicasWanted());
             namesByCollisionKey.put(TopicName.collisionKey(topic.name()), topic.name());
             created.add(image);
             return image;

@@ -7,6 +7,7 @@ import akkord.protocol.controller.ControllerCommand.PartitionMove;
 import akkord.protocol.controller.ControllerCommand.PartitionsMoved;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.ReplicaGoals;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,7 +37,8 @@ final class MovePartitionsHandler implements CommandHandler<MovePartitions, Part
         ChangedPartitions changed = new ChangedPartitions(state);
         Leadership leadership = Leadership.now(state, rules, replicaRules);
         List<Boolean> made = new ArrayList<>();
-        for (PartitionMove move : command.moves()) made.add(allowed && make(move, receivers, leadership, changed));
+        for (PartitionMove move : command.moves())
+            made.add(allowed && make(move, receivers, settings, leadership, changed));
         if (changed.isEmpty()) return Decision.nothing(new PartitionsMoved(made, state.version()));
         return new Decision<>(
                 new PartitionsChanged(changed.changes(), "for balance"),
@@ -44,13 +46,17 @@ final class MovePartitionsHandler implements CommandHandler<MovePartitions, Part
     }
 
     private static boolean make(
-            PartitionMove move, Set<Integer> receivers, Leadership leadership, ChangedPartitions changed) {
+            PartitionMove move,
+            Set<Integer> receivers,
+            BalanceSettings settings,
+            Leadership leadership,
+            ChangedPartitions changed) {
         TopicImage topic = changed.topic(move.topic()).orElse(null);
         if (topic == null) return false;
         PartitionImage before = changed.partition(topic, move.partition());
         if (before == null || before.partitionEpoch() != move.partitionEpoch()) return false;
         if (before.isBeingReassigned() && !before.balancing()) return false;
-        if (!keepsCopies(before, move.target())) return false;
+        if (!keepsCopies(before, move.target(), ReplicaGoals.of(topic, settings.safeReplicas()))) return false;
         if (!receivers.containsAll(ReplicaRules.without(move.target(), before.replicas()))) return false;
         changed.put(
                 topic,
@@ -60,11 +66,12 @@ final class MovePartitionsHandler implements CommandHandler<MovePartitions, Part
     }
 
     /**
-     * Whether the move keeps the replication factor and every needed copy. An added replica that is not in the new
+     * Whether the move keeps the replication factor, or raises it towards the topic's goal, and keeps every needed copy. An added replica that is not in the new
      * target is dropped at once.
      */
-    private static boolean keepsCopies(PartitionImage before, List<Integer> target) {
-        return target.size() == before.replicationFactor()
+    private static boolean keepsCopies(PartitionImage before, List<Integer> target, int replicasWanted) {
+        return target.size() >= before.replicationFactor()
+                && target.size() <= Math.max(before.replicationFactor(), replicasWanted)
                 && Outcomes.repeated(target).isEmpty()
                 && ReplicaRules.without(before.addingReplicas(), target).stream()
                         .noneMatch(before::reliesOn);

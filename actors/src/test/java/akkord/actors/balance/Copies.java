@@ -13,7 +13,7 @@ public final class Copies {
                 .anyMatch(node -> !before.addingReplicas().contains(node)
                         || before.inSyncReplicas().contains(node)
                         || before.eligibleLeaderReplicas().contains(node));
-        return after.replicationFactor() != before.replicationFactor()
+        return after.replicationFactor() < before.replicationFactor()
                 || givesUp && after.inSyncReplicas().size() < before.replicationFactor();
     }
 }

@@ -29,6 +29,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.ReplicaGoals;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -184,6 +185,8 @@ final class ModelCluster {
                 if (before.partitionEpoch() == after.partitionEpoch()
                         || before.isBeingReassigned() && !before.balancing()) continue;
                 if (!before.replicas().containsAll(after.replicas())) copies++;
+                int goal = ReplicaGoals.of(topic, FILE.safeReplicationFactor());
+                assertThat(after.replicationFactor()).isLessThanOrEqualTo(Math.max(before.replicationFactor(), goal));
                 if (Copies.areFewer(before, after))
                     throw new AssertionError("fewer copies: " + before + " then " + after);
             }

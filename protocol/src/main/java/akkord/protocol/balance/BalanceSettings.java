@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
  *
  * @param tolerance a fraction of the average
  * @param leadersReturn {@code auto.leader.rebalance.enable}
+ * @param safeReplicas {@link BrokerSettings#safeReplicationFactor}
  */
 public record BalanceSettings(
         boolean enabled,
@@ -26,7 +27,8 @@ public record BalanceSettings(
         long bytesPerSecond,
         int movesPerNode,
         double tolerance,
-        boolean leadersReturn) {
+        boolean leadersReturn,
+        int safeReplicas) {
     public static final String PAUSED = "balance.paused";
     public static final String DRAINED = "balance.drained.nodes";
     public static final String RATE = "balance.throttled.rate";
@@ -44,7 +46,8 @@ public record BalanceSettings(
                 now.number(RATE),
                 now.integer("balance.moves.per.node"),
                 now.integer("balance.tolerance.percent") / 100.0,
-                now.flag("auto.leader.rebalance.enable"));
+                now.flag("auto.leader.rebalance.enable"),
+                now.safeReplicationFactor());
     }
 
     private static Set<Integer> ids(String list) {

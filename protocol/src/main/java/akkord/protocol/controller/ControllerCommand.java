@@ -39,6 +39,7 @@ public sealed interface ControllerCommand extends ControllerMessage {
      * @param partitions -1: the default
      * @param replicationFactor -1: the default
      * @param assignment replicas by partition, or empty: the controller chooses
+     * @param replicasWanted the number of replicas to gain as nodes join, or 0. An older controller ignores it
      */
     record NewTopic(
             String name,
@@ -46,7 +47,20 @@ public sealed interface ControllerCommand extends ControllerMessage {
             int replicationFactor,
             List<List<Integer>> assignment,
             Map<String, String> config,
-            boolean internal) {}
+            boolean internal,
+            int replicasWanted) {
+
+        /** A topic that keeps its number of replicas. */
+        public NewTopic(
+                String name,
+                int partitions,
+                int replicationFactor,
+                List<List<Integer>> assignment,
+                Map<String, String> config,
+                boolean internal) {
+            this(name, partitions, replicationFactor, assignment, config, internal, 0);
+        }
+    }
 
     record DeleteTopics(List<TopicRef> topics, ActorRef<TopicResults> replyTo) implements Question<TopicResults> {}
 

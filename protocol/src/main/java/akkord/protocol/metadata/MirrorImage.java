@@ -40,7 +40,7 @@ public record MirrorImage(
      * The way to the source.
      *
      * @param servers {@code host:port}, separated by commas
-     * @param properties those of a Kafka client, with passwords and keys. Never show or log them
+     * @param properties those of a Kafka client, with passwords and keys; from feature level 5 on, stored encrypted. Never show or log them
      */
     public record Source(String servers, Map<String, String> properties) {
 
@@ -64,6 +64,23 @@ public record MirrorImage(
 
     public MirrorImage withCopiedAcls(List<Long> fingerprints) {
         return with(revision, state, fingerprints);
+    }
+
+    public MirrorImage withSource(Source other) {
+        return new MirrorImage(
+                name,
+                revision,
+                state,
+                other,
+                sourceClusterId,
+                topics,
+                groups,
+                bytesPerSecondMax,
+                replicationFactor,
+                skipsLostRecords,
+                copiesAcls,
+                schemaRegistry,
+                copiedAcls);
     }
 
     public MirrorImage nextRevision() {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param tierGeneration how often tiered storage was switched on after the topic's creation. Each generation has its own remote
  *     segments, so that switching it off and on again brings back no deleted records
  * @param mirror null unless a mirror copies the topic, or has done so
+ * @param replicasWanted the number of replicas that the partitions gain as nodes join; 0 if none was recorded. See {@link ReplicaGoals}
  */
 public record TopicImage(
         String name,
@@ -30,7 +31,8 @@ public record TopicImage(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Expansion> expansions,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RoutingChange> routingChanges,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tierGeneration,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable MirroredTopic mirror) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable MirroredTopic mirror,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int replicasWanted) {
 
     private static final int EXPANSIONS_MAX = 32;
     private static final int ROUTING_CHANGES_MAX = 4;
@@ -54,7 +56,7 @@ public record TopicImage(
     /** A topic that has never gained partitions. */
     public TopicImage(
             String name, TopicId id, boolean internal, Map<String, String> config, List<PartitionImage> partitions) {
-        this(name, id, internal, config, partitions, List.of(), List.of(), 0, null);
+        this(name, id, internal, config, partitions, List.of(), List.of(), 0, null, 0);
     }
 
     /** @param version of the first image that has the new settings */
@@ -66,7 +68,8 @@ public record TopicImage(
         if (history.size() > ROUTING_CHANGES_MAX)
             history.set(0, new RoutingChange(history.get(0).version(), null));
         int generation = !isTiered() && TieredTopics.isEnabled(newConfig) ? tierGeneration + 1 : tierGeneration;
-        return new TopicImage(name, id, internal, newConfig, partitions, expansions, history, generation, mirror);
+        return new TopicImage(
+                name, id, internal, newConfig, partitions, expansions, history, generation, mirror, replicasWanted);
     }
 
     @JsonIgnore
@@ -81,17 +84,41 @@ public record TopicImage(
         List<Expansion> history = new ArrayList<>(expansions);
         history.add(new Expansion(version, partitions.size()));
         if (history.size() > EXPANSIONS_MAX) history.remove(0);
-        return new TopicImage(name, id, internal, config, all, history, routingChanges, tierGeneration, mirror);
+        return new TopicImage(
+                name, id, internal, config, all, history, routingChanges, tierGeneration, mirror, replicasWanted);
     }
 
     public TopicImage withPartitions(List<PartitionImage> newPartitions) {
         return new TopicImage(
-                name, id, internal, config, newPartitions, expansions, routingChanges, tierGeneration, mirror);
+                name,
+                id,
+                internal,
+                config,
+                newPartitions,
+                expansions,
+                routingChanges,
+                tierGeneration,
+                mirror,
+                replicasWanted);
     }
 
     public TopicImage withMirror(@Nullable MirroredTopic other) {
         return new TopicImage(
-                name, id, internal, config, partitions, expansions, routingChanges, tierGeneration, other);
+                name,
+                id,
+                internal,
+                config,
+                partitions,
+                expansions,
+                routingChanges,
+                tierGeneration,
+                other,
+                replicasWanted);
+    }
+
+    public TopicImage withReplicasWanted(int count) {
+        return new TopicImage(
+                name, id, internal, config, partitions, expansions, routingChanges, tierGeneration, mirror, count);
     }
 
     /** Whether only its mirror writes to it. */

@@ -5,6 +5,9 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -55,9 +58,22 @@ public record QueueConfig(String name, QueueOptions options) {
         return stores(image, QueueName.topic(name), name).or(() -> stores(image, QueueName.mapped(name), name));
     }
 
-    /** The topic on which the creator of a topic with these settings needs WRITE, because dead letters will go there. */
-    public static Optional<String> deadLetterTopic(Map<String, String> topicConfig) {
-        return of(topicConfig).flatMap(QueueConfig::deadLetterTarget).map(QueueName::topic);
+    /**
+     * Why the caller may not give a topic these settings. A queue's dead letters are written on its creator's behalf, and a queue of a virtual
+     * host needs a right there, which the topic's name alone does not show.
+     */
+    public static Optional<Refusal> refusalOfRights(Map<String, String> topicConfig, Rights rights) {
+        QueueConfig queue = of(topicConfig).orElse(null);
+        if (queue == null) return Optional.empty();
+        Resource own = QueueName.resource(queue.name);
+        if (own.hostedName() != null
+                && !rights.allows(Operation.CREATE, Resource.CLUSTER)
+                && !rights.allows(Operation.ALTER_CONFIGS, own)
+                && !rights.authorize(Operation.CREATE, own)) return Optional.of(Rights.refusal(Operation.CREATE, own));
+        return queue.deadLetterTarget()
+                .map(QueueName::resource)
+                .filter(target -> !rights.authorize(Operation.WRITE, target))
+                .map(target -> Rights.refusal(Operation.WRITE, target));
     }
 
     /** The queue or exchange on which the queue's creator needs WRITE, because dead letters will go there. */

@@ -6,6 +6,8 @@ import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourceType;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -97,6 +99,11 @@ public final class QueueName {
      */
     public static String topic(String name) {
         return TopicName.refusal(name).isEmpty() && !name.startsWith("__") ? name : mapped(name);
+    }
+
+    /** The resource by which ACLs know a queue or exchange. */
+    public static Resource resource(String name) {
+        return new Resource(ResourceType.TOPIC, topic(name), hasHost(name) ? name : null);
     }
 
     /** The name with '-' for each illegal character, and a hash of the whole name. Keeps the prefix, for prefixed ACLs. */

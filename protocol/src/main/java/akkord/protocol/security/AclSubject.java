@@ -2,6 +2,7 @@ package akkord.protocol.security;
 
 import akkord.protocol.config.TopicName;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +24,8 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
 
     /** No ACL of the resource denies it, and one allows it. */
     public boolean mayByAcls(Operation operation, Resource resource, Acls acls) {
-        boolean needsOwnAcl = holdsMqttState(resource) && !may(Operation.ALTER, Resource.CLUSTER, acls);
+        boolean needsOwnAcl = (holdsMqttState(resource) || isPrivate(operation, resource, acls))
+                && !may(Operation.ALTER, Resource.CLUSTER, acls);
         List<ResourcePattern> patterns = acls.patternsOf(resource);
         if (patterns.isEmpty()) return allowedWithoutAcls && !needsOwnAcl;
         boolean allowed = false;
@@ -31,7 +33,8 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
             List<Acl> own = acls.of(pattern, principal);
             List<Acl> ofAll = acls.of(pattern, Acl.EVERYBODY);
             if (has(Acl.Permission.DENY, operation, own, ofAll)) return false;
-            if (needsOwnAcl && !pattern.equals(ResourcePattern.literal(resource.type(), resource.name()))) continue;
+            boolean namesIt = !pattern.prefixed() && !pattern.name().equals(ResourcePattern.WILDCARD);
+            if ((needsOwnAcl && !namesIt) || resource.isOutsideHostOf(pattern)) continue;
             allowed = allowed || has(Acl.Permission.ALLOW, operation, own, ofAll);
         }
         return allowed;
@@ -67,6 +70,15 @@ public record AclSubject(String principal, String host, boolean allowedWithoutAc
                 && (resource.name().equals(TopicName.MQTT_STATE)
                         || resource.name().equals(TopicName.MQTT_RETAINED)
                         || resource.name().startsWith(TopicName.MQTT_SHARE_PREFIX));
+    }
+
+    /** Another user's server-named queue is open only for replies. Those who may reply, or monitor the cluster, may also see it. */
+    private boolean isPrivate(Operation operation, Resource resource, Acls acls) {
+        if (resource.type() != ResourceType.TOPIC || operation == Operation.WRITE) return false;
+        if (!QueueOwners.isAnothers(Objects.requireNonNullElse(resource.hostedName(), resource.name()), principal))
+            return false;
+        return operation != Operation.DESCRIBE
+                || !(may(Operation.WRITE, resource, acls) || may(Operation.DESCRIBE, Resource.CLUSTER, acls));
     }
 
     /** A resource that the pattern covers, and no narrower one does. */

@@ -89,6 +89,8 @@ public final class Acls {
             if (length > name.length()) break;
             addIfUsed(ResourcePattern.prefix(resource.type(), name.substring(0, length)), found);
         }
+        String hosted = resource.hostedName();
+        if (hosted != null) found.addAll(patternsOf(new Resource(resource.type(), hosted)));
         return found;
     }
 

@@ -1,14 +1,37 @@
 package akkord.protocol.security;
 
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
-/** One thing that a caller wants to use. It need not exist. */
-public record Resource(ResourceType type, String name) {
+/**
+ * One thing that a caller wants to use. It need not exist.
+ *
+ * @param hostedName {@code vhost:HOST:NAME} for a queue or exchange outside the default virtual host. ACLs may use either name
+ */
+public record Resource(
+        ResourceType type, String name, @Nullable String hostedName) {
     /** Has this name in Kafka's ACLs and tools. */
     public static final Resource CLUSTER = new Resource(ResourceType.CLUSTER, "kafka-cluster");
 
     /** Error messages must fit a protocol string, however long a name the client has sent. */
     private static final int SHOWN_CHARS_MAX = 300;
+
+    private static final int HOST_BEGIN = "vhost:".length();
+
+    public Resource(ResourceType type, String name) {
+        this(type, name, null);
+    }
+
+    /**
+     * Whether the pattern covers this resource only because two virtual hosts begin alike. The prefix {@code vhost-shop-} is that of
+     * {@code shop}, but the topic names of {@code shop-eu} begin with it too.
+     */
+    boolean isOutsideHostOf(ResourcePattern pattern) {
+        if (hostedName == null || !pattern.prefixed() || !pattern.name().startsWith("vhost-")) return false;
+        int hostEnd = hostedName.codePointCount(0, hostedName.indexOf(':', HOST_BEGIN));
+        return pattern.name().length() < hostEnd + (pattern.name().endsWith("-") ? 1 : 0)
+                && pattern.name().indexOf('-', HOST_BEGIN) >= 0;
+    }
 
     public static Resource topic(String name) {
         return new Resource(ResourceType.TOPIC, name);
@@ -30,7 +53,8 @@ public record Resource(ResourceType type, String name) {
     @Override
     public String toString() {
         if (type == ResourceType.CLUSTER) return "the cluster";
+        String shown = hostedName == null ? name : hostedName;
         return type.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " "
-                + name.substring(0, Math.min(name.length(), SHOWN_CHARS_MAX));
+                + shown.substring(0, Math.min(shown.length(), SHOWN_CHARS_MAX));
     }
 }

@@ -79,10 +79,14 @@ public final class Restore {
     public void check() throws IOException, InterruptedException {
         // an empty request makes a node without backup support fail now
         node.call(BackupMethods.RESTORE_SETTINGS, RestoreSettingsRequest.getDefaultInstance());
-        Set<String> present =
-                node.call(Methods.LIST_TOPICS, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
-                        .map(TopicSummary::getName)
-                        .collect(Collectors.toSet());
+        Set<String> present = node
+                .call(
+                        Methods.LIST_TOPICS,
+                        ListTopicsRequest.newBuilder().setIncludeInternal(true).build())
+                .getTopicsList()
+                .stream()
+                .map(TopicSummary::getName)
+                .collect(Collectors.toSet());
         List<String> taken = contents.getTopicsList().stream()
                 .map(BackupTopic::getName)
                 .filter(present::contains)

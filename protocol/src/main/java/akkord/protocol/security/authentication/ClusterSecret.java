@@ -48,9 +48,12 @@ public final class ClusterSecret {
 
     /** 32 bytes of each secret, for the keys of the cluster port. */
     public List<byte[]> seeds() {
-        return secrets.stream()
-                .map(secret -> derived(secret, "key of the cluster port"))
-                .toList();
+        return keys("key of the cluster port");
+    }
+
+    /** 32 bytes of each secret for that purpose, those of the secret in use first. */
+    public List<byte[]> keys(String purpose) {
+        return secrets.stream().map(secret -> derived(secret, purpose)).toList();
     }
 
     /** Signs {@code statement} with the secret, which proves that it comes from a node. */

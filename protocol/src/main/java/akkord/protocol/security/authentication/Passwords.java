@@ -79,6 +79,11 @@ public final class Passwords {
         return users.get().credential(user, mechanism);
     }
 
+    /** Whether the cluster stores the user. */
+    public boolean isStored(String user) {
+        return users.get().users().containsKey(user);
+    }
+
     /** A fake credential for a user who has none. No password matches it, and checking it takes the same steps. */
     public ScramCredential decoy(String user, ScramMechanism mechanism) {
         byte[] salt = Arrays.copyOf(mechanism.hmac(key, "salt of " + user), SALT_BYTES);

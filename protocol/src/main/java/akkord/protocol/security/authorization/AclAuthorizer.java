@@ -5,6 +5,9 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.security.AclSubject;
 import akkord.protocol.security.Acls;
 import akkord.protocol.security.Authorizer;
@@ -16,7 +19,7 @@ import akkord.protocol.security.Rights;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,15 +28,14 @@ public final class AclAuthorizer implements Authorizer {
     private final Set<String> superUsers;
     private final boolean allowedWithoutAcls;
     private final Supplier<Acls> acls;
-    private final BooleanSupplier hasOwnLiveQueriesTopic;
+    private final Function<String, Optional<TopicImage>> topics;
 
     public AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls) {
-        this(settings, acls, () -> false);
+        this(settings, acls, name -> Optional.empty());
     }
 
-    /** @param hasOwnLiveQueriesTopic whether a user created a topic of that name before the name was reserved */
-    AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls, BooleanSupplier hasOwnLiveQueriesTopic) {
-        this.hasOwnLiveQueriesTopic = hasOwnLiveQueriesTopic;
+    AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls, Function<String, Optional<TopicImage>> topics) {
+        this.topics = topics;
         this.superUsers = Set.copyOf(AllowedValues.Principals.of(text(settings, "super.users")));
         this.allowedWithoutAcls = settings.flag("allow.everyone.if.no.acl.found");
         this.acls = acls;
@@ -42,10 +44,8 @@ public final class AclAuthorizer implements Authorizer {
     /** {@link Authorizer#NONE} unless {@code authorizer.class.name} is set. */
     public static Authorizer of(BrokerSettings settings, MetadataCache metadata) {
         return isEnabledBy(settings)
-                ? new AclAuthorizer(settings, () -> metadata.image().security().acls(), () -> metadata.image()
-                        .topic(TopicName.LIVE_QUERIES)
-                        .filter(topic -> !topic.internal())
-                        .isPresent())
+                ? new AclAuthorizer(settings, () -> metadata.image().security().acls(), name -> metadata.image()
+                        .topic(name))
                 : NONE;
     }
 
@@ -68,6 +68,25 @@ public final class AclAuthorizer implements Authorizer {
     @Override
     public Rights rights(Caller caller, String request) {
         return caller.node() ? Rights.ALL : new CallerRights(caller, request);
+    }
+
+    /** Whether a user created a topic of that name before the name was reserved. */
+    private boolean hasOwnLiveQueriesTopic() {
+        return topics.apply(TopicName.LIVE_QUERIES)
+                .filter(topic -> !topic.internal())
+                .isPresent();
+    }
+
+    /** The topic of a virtual host's durable queue has the rights of that queue, whichever door names it. */
+    private Resource withHost(Resource resource) {
+        if (resource.type() != ResourceType.TOPIC
+                || resource.hostedName() != null
+                || !resource.name().startsWith("vhost-")) return resource;
+        return topics.apply(resource.name())
+                .flatMap(QueueConfig::of)
+                .filter(queue -> QueueName.hasHost(queue.name()))
+                .map(queue -> QueueName.resource(queue.name()))
+                .orElse(resource);
     }
 
     private record Verdict(Acls acls, Operation operation, Resource resource, boolean allowed) {
@@ -100,14 +119,14 @@ public final class AclAuthorizer implements Authorizer {
 
         private boolean may(Operation operation, Resource resource, Acls now) {
             if (subject == null) return true;
-            return resource.name().equals(TopicName.LIVE_QUERIES) && hasOwnLiveQueriesTopic.getAsBoolean()
+            return resource.name().equals(TopicName.LIVE_QUERIES) && hasOwnLiveQueriesTopic()
                     ? subject.mayByAcls(operation, resource, now)
-                    : subject.may(operation, resource, now);
+                    : subject.may(operation, withHost(resource), now);
         }
 
         @Override
         public boolean denies(Operation operation, Resource resource) {
-            return subject != null && subject.isDenied(operation, resource, acls.get());
+            return subject != null && subject.isDenied(operation, withHost(resource), acls.get());
         }
 
         @Override

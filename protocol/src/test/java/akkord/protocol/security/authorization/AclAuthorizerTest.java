@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.TopicName;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclSubject;
 import akkord.protocol.security.Acls;
@@ -20,6 +22,7 @@ import akkord.protocol.security.Rights;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,7 +100,11 @@ class AclAuthorizerTest {
     void aclsOpenTheTopicOfLiveQueriesOnlyIfAUserCreatedItInAnEarlierVersion() {
         Resource topic = Resource.topic(TopicName.LIVE_QUERIES);
         Caller alice = new Caller("User:alice", InetAddress.getLoopbackAddress(), false);
-        Rights upgraded = new AclAuthorizer(BrokerSettings.DEFAULTS, () -> acls, () -> true).rights(alice, "test");
+        Rights upgraded = new AclAuthorizer(
+                        BrokerSettings.DEFAULTS,
+                        () -> acls,
+                        name -> Optional.of(new TopicImage(name, TopicId.ZERO, false, Map.of(), List.of())))
+                .rights(alice, "test");
         assertThat(upgraded.authorize(READ, topic)).isFalse();
 
         add(ResourcePattern.literal(ResourceType.TOPIC, "*"), Acl.Permission.ALLOW);

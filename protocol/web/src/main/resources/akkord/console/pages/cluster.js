@@ -70,8 +70,10 @@ function Health({ cluster, nodes }) {
     ['warn', sum(cluster.nodes, (node) => node.status !== 'up' || !nodes.some(({ id }) => id === node.id)), 'node', 'away'],
     ['warn', sum(nodes, (node) => node.underReplicatedPartitions), 'partition', 'under-replicated'],
   ].filter(([, number]) => number > 0);
-  if (!troubles.length) return html`<${Badge} tone="good">Healthy<//>`;
-  return troubles.map(([tone, number, noun, state]) => html`<${Badge} tone=${tone}>${plural(number, noun)} ${state}<//>`);
+  const badges = troubles.map(([tone, number, noun, state]) => html`<${Badge} tone=${tone}>${plural(number, noun)} ${state}<//>`);
+  if (!troubles.length) badges.push(html`<${Badge} tone="good">Healthy<//>`);
+  if (cluster.unreplicatedTopics > 0) badges.push(html`<${Badge} tone="warn">${plural(cluster.unreplicatedTopics, 'topic')} with one replica<//>`);
+  return badges;
 }
 
 function Disk({ folder }) {

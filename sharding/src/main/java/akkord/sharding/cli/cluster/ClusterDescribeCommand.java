@@ -43,9 +43,22 @@ final class ClusterDescribeCommand implements Callable<Integer> {
                     client.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance());
             PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(cluster));
-            else print(cluster, out);
+            else {
+                print(cluster, out);
+                if (cluster.getUnreplicatedTopics() > 0) out.printf("%n%s%n", unreplicatedWarning(cluster));
+            }
         }
         return 0;
+    }
+
+    private static String unreplicatedWarning(DescribeClusterResponse cluster) {
+        int count = cluster.getUnreplicatedTopics();
+        String names = String.join(", ", cluster.getUnreplicatedTopicNamesList());
+        if (!names.isEmpty())
+            names = " (" + names + (count > cluster.getUnreplicatedTopicNamesCount() ? ", ...)" : ")");
+        return "Warning: " + Quantities.count(count, "topic") + " with one replica" + names
+                + " will be offline while a node is down. Add replicas with kafka-reassign-partitions, and set"
+                + " default.replication.factor for new topics.";
     }
 
     private static void print(DescribeClusterResponse cluster, PrintWriter out) {

@@ -1,6 +1,7 @@
 package akkord.actors.group.core.consumer;
 
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.Resource;
@@ -43,7 +44,7 @@ public final class Subscriptions {
 
     private static Set<String> matched(TopicRegex regex, MetadataImage image) {
         return image.topics().values().stream()
-                .filter(topic -> !topic.internal())
+                .filter(topic -> !InternalTopics.includes(topic))
                 .map(TopicImage::name)
                 .filter(regex::matches)
                 .collect(Collectors.toUnmodifiableSet());

@@ -62,8 +62,15 @@ public final class KafkaDoor {
         workers.allowCoreThreadTimeOut(true);
         TransferCounters counters = new TransferCounters();
         RequestTable table = new RequestTable(context, settings.topicWaitMax());
-        Services services =
-                new Services(table, workers, new WelcomePage(context), counters, context.quotas(), context.memory());
+        Services services = new Services(
+                table,
+                workers,
+                new WelcomePage(context),
+                counters,
+                context.quotas(),
+                context.memory(),
+                node -> node != context.nodeId()
+                        && context.metadata().image().nodes().containsKey(node));
         return new Prepared(settings, services, workers, counters, table);
     }
 

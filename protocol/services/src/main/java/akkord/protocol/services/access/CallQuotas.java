@@ -2,6 +2,7 @@ package akkord.protocol.services.access;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.LocateTopicRequest;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.services.rights.MethodRow;
 import com.google.protobuf.Message;
@@ -38,9 +39,10 @@ record CallQuotas(MethodRow row, Login login, GuardContext context) {
                         + TimeUnit.NANOSECONDS.toMillis(pause) + " ms");
     }
 
+    /** Records that are sent to be routed count too. That call is not paused or refused for them: the write that follows is. */
     void received(Message request) {
-        if (row.quota() == QuotaKind.PRODUCER_BYTE_RATE && apply())
-            use(QuotaKind.PRODUCER_BYTE_RATE, request.getSerializedSize());
+        boolean hasRecords = row.quota() == QuotaKind.PRODUCER_BYTE_RATE || request instanceof LocateTopicRequest;
+        if (hasRecords && apply()) use(QuotaKind.PRODUCER_BYTE_RATE, request.getSerializedSize());
     }
 
     void sent(Message answer) {

@@ -108,7 +108,12 @@ final class GuardedCall {
 
     private Message checked(Message request) {
         login.verify();
-        if (!isRestricted()) return request;
+        Message allowed = isRestricted() ? authorized(request) : request;
+        TopicChanges.check(allowed, login, context);
+        return allowed;
+    }
+
+    private Message authorized(Message request) {
         if (row.audience() == MethodRow.Audience.NODES)
             throw new RefusedException(
                     ErrorCode.CLUSTER_AUTHORIZATION_FAILED,

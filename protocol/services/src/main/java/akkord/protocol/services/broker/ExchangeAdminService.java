@@ -35,6 +35,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.security.Caller;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Connection;
@@ -98,7 +99,7 @@ public final class ExchangeAdminService implements ExchangeAdmin {
     @Override
     public CompletionStage<DeleteVirtualHostResponse> deleteHost(DeleteVirtualHostRequest in) {
         Broker node = broker.get();
-        Queues queues = new HostQueues(node, in.getName(), node.queues);
+        Queues queues = new HostQueues(node, in.getName(), Caller.ANONYMOUS, node.queues);
         return node.read(topology -> topology.hosts().contains(in.getName()))
                 .thenCompose(existed -> node.change(new TopologyChange.RemoveHost(in.getName()))
                         .thenCompose(removed -> queues.list())

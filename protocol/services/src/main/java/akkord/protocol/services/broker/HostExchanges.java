@@ -150,7 +150,9 @@ final class HostExchanges implements Exchanges {
             case TOPIC ->
                 completedFuture(end).thenApply(topic -> Optional.of(plainTopic(topic, topic.equals(binding.source()))));
             case QUEUE ->
-                queues.instanceToBind(HostQueues.clusterName(host, end.name())).thenApply(Optional::of);
+                new HostQueues(broker, host, guard.login().caller().principal(), queues)
+                        .ifHere(end.name(), queues::instanceToBind)
+                        .thenApply(Optional::of);
         };
     }
 

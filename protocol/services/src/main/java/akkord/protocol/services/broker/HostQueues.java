@@ -14,6 +14,7 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.security.QueueOwners;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryListener;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -34,11 +35,16 @@ import java.util.function.Function;
 /** Translates between the names of a virtual host's queues and their names in the cluster. Any thread. */
 final class HostQueues implements Queues {
 
+    private static final int GENERATED_CHARS = 24;
+
     private final Broker broker;
     private final String host;
+    private final String principal;
     private final Queues cluster;
 
-    HostQueues(Broker broker, String host, Queues cluster) {
+    /** @param principal the owner of the durable queues that this access names */
+    HostQueues(Broker broker, String host, String principal, Queues cluster) {
+        this.principal = principal;
         this.broker = broker;
         this.host = host;
         this.cluster = cluster;
@@ -52,12 +58,17 @@ final class HostQueues implements Queues {
     @Override
     public CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
         if (name.isEmpty() && options.kind() == QueueOptions.Kind.DURABLE)
-            return declare("amq.gen-" + UUID.randomUUID().toString().replace("-", ""), options);
+            return declare(generateDurableName(), options);
         boolean namesHost =
                 !host.equals(QueueName.DEFAULT_HOST) && (name.isEmpty() || CombinedQueues.isGenerated(name));
         QueueOptions stored = options.withArgument(QueueConfig.HOST_ARGUMENT, namesHost ? host : null);
         return (name.isEmpty() ? cluster.declare(name, stored) : at(name, queue -> declareNamed(queue, stored)))
                 .thenApply(HostQueues::local);
+    }
+
+    private String generateDurableName() {
+        String random = UUID.randomUUID().toString().replace("-", "").substring(0, GENERATED_CHARS);
+        return QueueOwners.owned("amq.gen-d-" + random, principal);
     }
 
     /**
@@ -87,7 +98,7 @@ final class HostQueues implements Queues {
 
     @Override
     public CompletionStage<QueueDescription> describe(String name) {
-        return at(name, cluster::describe)
+        return ifHere(name, cluster::describe)
                 .thenApply(found -> new QueueDescription(local(found.queue()), found.counts()));
     }
 
@@ -100,7 +111,7 @@ final class HostQueues implements Queues {
 
     @Override
     public CompletionStage<Long> purge(String name) {
-        return at(name, cluster::purge);
+        return ifHere(name, cluster::purge);
     }
 
     /** Other deletions lose their bindings a moment later. This one waits, because an auto-delete exchange goes with them. */
@@ -111,7 +122,7 @@ final class HostQueues implements Queues {
                         .map(link -> Objects.requireNonNull(link.instance()))
                         .distinct()
                         .toList());
-        return at(name, queue -> cluster.delete(queue, only))
+        return ifHere(name, queue -> cluster.delete(queue, only))
                 .thenCompose(removed -> CompletableFuture.allOf(bound.stream()
                                 .map(instance -> broker.removeBindings(instance).toCompletableFuture())
                                 .toArray(CompletableFuture[]::new))
@@ -125,12 +136,12 @@ final class HostQueues implements Queues {
 
     @Override
     public CompletionStage<Subscription> consume(String name, ConsumeOptions options, DeliveryListener listener) {
-        return at(name, queue -> cluster.consume(queue, options, listener));
+        return ifHere(name, queue -> cluster.consume(queue, options, listener));
     }
 
     @Override
     public CompletionStage<List<QueueDelivery>> browse(String name, long fromId, int countMax) {
-        return at(name, queue -> cluster.browse(queue, fromId, countMax));
+        return ifHere(name, queue -> cluster.browse(queue, fromId, countMax));
     }
 
     @Override
@@ -144,6 +155,16 @@ final class HostQueues implements Queues {
 
     private <T> CompletionStage<T> at(String name, Function<String, CompletionStage<T>> call) {
         return QueueName.hasHost(name) ? failedFuture(foreign(name)) : call.apply(clusterName(host, name));
+    }
+
+    /** As {@link #at}, but another virtual host's server-named queue counts as missing. Replies reach it from any virtual host. */
+    <T> CompletionStage<T> ifHere(String name, Function<String, CompletionStage<T>> call) {
+        if (!CombinedQueues.isGenerated(name)) return at(name, call);
+        return broker.queues
+                .find(name)
+                .thenCompose(found -> found.isEmpty() || isHere(found.get())
+                        ? call.apply(name)
+                        : failedFuture(TopologyRules.missing(host, Endpoint.queue(name))));
     }
 
     private boolean isHere(QueueInfo queue) {

@@ -52,7 +52,10 @@ final class HostSession implements VirtualHost {
         CombinedQueues unguarded = broker.context.queues().get();
         guard = new QueueGuard(login, broker.context.guards());
         queues = new HostQueues(
-                broker, host, new GuardedQueues(unguarded, unguarded::generateName, login, broker.context.guards()));
+                broker,
+                host,
+                login.caller().principal(),
+                new GuardedQueues(unguarded, unguarded::generateName, login, broker.context.guards()));
         exchanges = new HostExchanges(broker, host, guard, unguarded);
         pacer = new CopyPacer(broker.context.memory());
         buffered = broker.context.memory().open(Pool.RECEIVING, () -> connection.forceClose(MemoryAccount.EXHAUSTED));

@@ -14,6 +14,7 @@ import akkord.protocol.exchange.Link;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.queue.UserIds;
 import akkord.protocol.services.client.Acknowledgement;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.QueueEvent;
@@ -120,6 +121,7 @@ final class TopicForwarder {
         record.getHeadersList()
                 .forEach(header -> headers.add(
                         new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null)));
+        UserIds.markUnchecked(headers);
         String path = MessageHeaders.text(headers, PATH_HEADER)
                 .map(earlier -> earlier + "," + topic)
                 .orElse(topic);

@@ -28,6 +28,7 @@ import akkord.protocol.grpc.v1.WatchClusterRequest;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.ReplicaGoals;
 import akkord.protocol.metadata.StopRisk;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
@@ -73,6 +74,9 @@ public final class ClusterService implements Cluster {
                         .mapToLong(this::offlinePartitions)
                         .sum())
                 .setVersion(context.version());
+        List<String> unreplicated = ReplicaGoals.unreplicated(image);
+        response.setUnreplicatedTopics(unreplicated.size())
+                .addAllUnreplicatedTopicNames(unreplicated.stream().limit(10).toList());
         image.nodes().values().stream()
                 .sorted(Comparator.comparingInt(NodeImage::id))
                 .forEach(node -> response.addNodes(node(node, partitions)));

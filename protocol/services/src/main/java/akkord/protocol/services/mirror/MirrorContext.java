@@ -11,7 +11,9 @@ import akkord.protocol.group.GroupAccess;
 import akkord.protocol.grpc.v1.Mirrors;
 import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.NodeImage;
@@ -41,6 +43,7 @@ public record MirrorContext(
         ClusterEvents events,
         MemoryBudget memory,
         Function<NodeImage, Mirrors> peers,
+        MirrorLogins logins,
         MirrorSettings settings) {
 
     /** @throws RefusedException if there is none */
@@ -66,7 +69,22 @@ public record MirrorContext(
     }
 
     SourceCalls connect(MirrorImage mirror) throws SourceException {
-        return new SourceCalls(mirror.name(), mirror.source(), mirror.sourceClusterId(), settings.source());
+        return new SourceCalls(mirror.name(), decrypted(mirror.source()), mirror.sourceClusterId(), settings.source());
+    }
+
+    MirrorImage.Source decrypted(MirrorImage.Source stored) throws SourceException {
+        return logins.decrypted(stored, metadata.image().clusterId())
+                .orElseThrow(() -> new SourceException(
+                        "the mirror's login was encrypted with a secret that this node does not have: add that secret as a"
+                                + " second line, or give the login again with `akkord mirror alter`"));
+    }
+
+    /** The mirror as the journal should have it. */
+    MirrorImage encrypted(MirrorImage mirror) {
+        MetadataImage image = metadata.image();
+        return image.allows(Feature.ENCRYPTED_MIRROR_LOGINS)
+                ? mirror.withSource(logins.encrypted(mirror.source(), image.clusterId()))
+                : mirror;
     }
 
     static List<TopicPartition> partitionsOf(Collection<TopicImage> topics) {

@@ -114,7 +114,7 @@ final class MirrorFetcher implements Runnable {
         try (memory;
                 SourceClient connected = new SourceClient(
                         name,
-                        source,
+                        context.decrypted(source),
                         context.mirror(name).sourceClusterId(),
                         context.settings().source())) {
             client = connected;

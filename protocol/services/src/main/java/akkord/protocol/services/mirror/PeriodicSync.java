@@ -47,6 +47,7 @@ final class PeriodicSync implements Runnable {
         OffsetSync offsets = new OffsetSync(context);
         List<PeriodicSync> all = new ArrayList<>();
         all.add(new PeriodicSync(context, started, "topics", settings.topicsIntervalMillis(), (mirror, source) -> {
+            target.update(mirror.name(), context::encrypted);
             TopicSync topics = new TopicSync(context, target, mirror, source);
             topics.apply();
             List<String> notes = topics.notes();

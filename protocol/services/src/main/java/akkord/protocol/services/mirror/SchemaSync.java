@@ -38,7 +38,7 @@ final class SchemaSync {
             }
         };
         try {
-            String authorization = SourceProperties.registryAuthorization(mirror.source());
+            String authorization = SourceProperties.registryAuthorization(context.decrypted(mirror.source()));
             new RegistryImport(
                             mirror.schemaRegistry(),
                             authorization,

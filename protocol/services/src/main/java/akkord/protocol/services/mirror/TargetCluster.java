@@ -96,7 +96,7 @@ final class TargetCluster {
     }
 
     void store(MirrorImage mirror) {
-        change(replyTo -> new ControllerCommand.PutMirror(mirror, replyTo));
+        change(replyTo -> new ControllerCommand.PutMirror(context.encrypted(mirror), replyTo));
     }
 
     /** Applies the change to the latest revision, also if the mirror records its ACLs at the same time. */

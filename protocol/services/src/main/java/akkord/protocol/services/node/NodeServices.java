@@ -82,6 +82,7 @@ import akkord.protocol.services.fetch.DecodedFetch;
 import akkord.protocol.services.fetch.RemoteFetch;
 import akkord.protocol.services.group.GroupsService;
 import akkord.protocol.services.mirror.MirrorContext;
+import akkord.protocol.services.mirror.MirrorLogins;
 import akkord.protocol.services.mirror.MirrorSettings;
 import akkord.protocol.services.mirror.MirrorsService;
 import akkord.protocol.services.monitor.MonitorContext;
@@ -503,6 +504,7 @@ public final class NodeServices {
                 context.events(),
                 NodeMemory.of(system),
                 peers::of,
+                new MirrorLogins(context.security().listener().secret()),
                 MirrorSettings.from(system.settings().config(), NodeMemory.of(system)));
     }
 

@@ -35,7 +35,6 @@ import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
-import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Position;
@@ -45,10 +44,12 @@ import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.quota.PartitionCounts;
+import akkord.protocol.security.Operation;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.rights.MethodRow.Audience;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -119,12 +120,12 @@ public final class MethodRights {
             // work queues
             row("QueueAdmin/Create").checks(QueueRights::create).mutates(QueueRights::createdPartitions),
             row("QueueAdmin/List").shows(QueueRights::listed),
-            row("QueueAdmin/Measure").needsEach(DESCRIBE, TOPIC, MeasureQueuesRequest::getNamesList, QueueName::topic),
-            row("QueueAdmin/Describe").needs(DESCRIBE, TOPIC, queue(DescribeQueueRequest::getName)),
+            row("QueueAdmin/Measure").checks(QueueRights::measure),
+            row("QueueAdmin/Describe").checks(onQueue(DESCRIBE, DescribeQueueRequest::getName)),
             row("QueueAdmin/Browse")
-                    .needs(READ, TOPIC, queue(BrowseQueueRequest::getName))
+                    .checks(onQueue(READ, BrowseQueueRequest::getName))
                     .counts(CONSUMER_BYTE_RATE),
-            row("QueueAdmin/Purge").needs(READ, TOPIC, queue(PurgeQueueRequest::getName)),
+            row("QueueAdmin/Purge").checks(onQueue(READ, PurgeQueueRequest::getName)),
             row("QueueAdmin/Delete").checks(QueueRights::delete).mutates(QueueRights::deletedPartitions),
             row("Peers/TemporaryQueues").openTo(Audience.NODES),
             // exchanges
@@ -255,8 +256,8 @@ public final class MethodRights {
         return MethodRow.of("akkord.v1." + method);
     }
 
-    private static <Q> Function<Q, String> queue(Function<Q, String> name) {
-        return request -> QueueName.topic(name.apply(request));
+    private static <Q> BiConsumer<Rights, Q> onQueue(Operation operation, Function<Q, String> name) {
+        return (rights, request) -> rights.require(operation, QueueName.resource(name.apply(request)));
     }
 
     private static <Q> Function<Q, String> idOf(Function<Q, akkord.protocol.grpc.v1.Transaction> transaction) {

@@ -78,23 +78,23 @@ final class RequestChecks {
     }
 
     static void createTopic(Rights rights, CreateTopicRequest request) {
-        onTopicOrCluster(rights, Operation.CREATE, request.getName());
+        onTopicOrCluster(rights, Operation.CREATE, Resource.topic(request.getName()));
         deadLetterQueue(rights, request.getConfigMap());
     }
 
     /** Nodes will write a queue's dead letters on behalf of the caller who defines it. */
     static void deadLetterQueue(Rights rights, Map<String, String> topicConfig) {
-        QueueConfig.deadLetterTopic(topicConfig)
-                .ifPresent(topic -> rights.require(Operation.WRITE, Resource.topic(topic)));
+        QueueConfig.refusalOfRights(topicConfig, rights).ifPresent(why -> {
+            throw new RefusedException(why);
+        });
     }
 
     static void deleteTopic(Rights rights, DeleteTopicRequest request) {
-        onTopicOrCluster(rights, Operation.DELETE, request.getName());
+        onTopicOrCluster(rights, Operation.DELETE, Resource.topic(request.getName()));
     }
 
-    static void onTopicOrCluster(Rights rights, Operation operation, String topic) {
-        rights.require(
-                operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : Resource.topic(topic));
+    static void onTopicOrCluster(Rights rights, Operation operation, Resource topic) {
+        rights.require(operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : topic);
     }
 
     /**

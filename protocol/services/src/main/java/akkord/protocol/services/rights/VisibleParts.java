@@ -140,7 +140,13 @@ final class VisibleParts {
 
     /** Every user learns where the nodes are, as from Kafka's Metadata. */
     static DescribeClusterResponse cluster(Rights rights, DescribeClusterResponse whole) {
-        if (rights.sees(Resource.CLUSTER)) return whole;
+        if (rights.sees(Resource.CLUSTER))
+            return whole.toBuilder()
+                    .clearUnreplicatedTopicNames()
+                    .addAllUnreplicatedTopicNames(whole.getUnreplicatedTopicNamesList().stream()
+                            .filter(topic -> rights.sees(Resource.topic(topic)))
+                            .toList())
+                    .build();
         var visible = DescribeClusterResponse.newBuilder()
                 .setClusterId(whole.getClusterId())
                 .setControllerNode(whole.getControllerNode())

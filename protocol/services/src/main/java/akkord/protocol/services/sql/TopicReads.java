@@ -23,6 +23,7 @@ import akkord.protocol.grpc.v1.ListTopicsResponse;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryResponse;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
@@ -134,7 +135,7 @@ final class TopicReads implements EngineCalls {
     private ListTopicsResponse readableTopics() {
         ListTopicsResponse.Builder list = ListTopicsResponse.newBuilder();
         for (TopicImage topic : context.metadata().image().topics().values())
-            if (!topic.internal() && rights.allows(Operation.READ, Resource.topic(topic.name())))
+            if (!InternalTopics.includes(topic) && rights.allows(Operation.READ, Resource.topic(topic.name())))
                 list.addTopics(TopicSummary.newBuilder().setName(topic.name()));
         return list.build();
     }

@@ -3,6 +3,7 @@ package akkord.protocol.services.topic;
 import akka.actor.typed.ActorSystem;
 import akka.pattern.Patterns;
 import akkord.protocol.config.TopicName;
+import akkord.protocol.config.TopicSettings;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
 import akkord.protocol.controller.ControllerCommand.NewTopic;
@@ -14,6 +15,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.ReplicaGoals;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
@@ -50,7 +52,7 @@ public final class TopicCreation {
         if (!context.settings().now().autoCreateTopics()
                 || TopicName.refusal(name).isPresent())
             return CompletableFuture.completedFuture(name).thenApply(led::topic);
-        return orExisting(name, Map.of());
+        return orExisting(new NewTopic(name, -1, -1, List.of(), Map.of(), false));
     }
 
     /** @throws RefusedException there is none */
@@ -58,25 +60,36 @@ public final class TopicCreation {
         return opened(led.topic(name));
     }
 
-    /** Creates a topic of the default size, or returns one created concurrently, which may have other settings. */
+    /**
+     * Creates a topic that the node itself needs, with the default number of partitions and {@link #growing} replicas. Returns a topic that
+     * was created concurrently, which may have other settings.
+     */
     public CompletionStage<TopicImage> orExisting(String name, Map<String, String> config) {
-        return orExisting(name, -1, config);
+        return orExisting(growing(name, -1, 0, config, false));
     }
 
     /** As {@link #orExisting}, with one partition, for topics that come in thousands. Concurrent calls share requests. */
     public CompletionStage<TopicImage> oneOfMany(String name, Map<String, String> config) {
-        return gathered.create(new NewTopic(name, 1, -1, List.of(), config, false))
+        return gathered.create(growing(name, 1, 0, config, false))
                 .thenCompose(result -> createdOrExisting(name, result));
     }
 
-    /** @param partitions -1 for the default */
-    public CompletionStage<TopicImage> orExisting(String name, int partitions, Map<String, String> config) {
-        return orExisting(new NewTopic(name, partitions, -1, List.of(), config, false));
+    /** As {@link #orExisting}, for a topic that the cluster keeps for itself. */
+    public CompletionStage<TopicImage> internal(String name, int partitions, Map<String, String> config) {
+        return orExisting(growing(name, partitions, 0, config, true));
     }
 
-    /** As {@link #orExisting}, for a topic that the cluster keeps for itself. */
-    public CompletionStage<TopicImage> internal(String name, int partitions, int replicas, Map<String, String> config) {
-        return orExisting(new NewTopic(name, partitions, replicas, List.of(), config, true));
+    /**
+     * A topic that gains replicas as nodes join.
+     *
+     * @param replicas the goal; 0 for the safe default
+     */
+    NewTopic growing(String name, int partitions, int replicas, Map<String, String> config, boolean internal) {
+        int wanted = replicas > 0 ? replicas : context.settings().now().safeReplicationFactor();
+        int now = ReplicaGoals.atCreation(wanted, context.metadata().image());
+        // The goal of a queue or an internal topic is not recorded, so that it follows the setting.
+        boolean followsSetting = replicas == 0 && (internal || config.containsKey(TopicSettings.QUEUE_KEY));
+        return new NewTopic(name, partitions, now, List.of(), config, internal, followsSetting ? 0 : wanted);
     }
 
     private CompletionStage<TopicImage> orExisting(NewTopic topic) {

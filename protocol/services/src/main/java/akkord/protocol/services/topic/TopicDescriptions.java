@@ -7,6 +7,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.ConfigEntry;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
@@ -27,7 +28,7 @@ final class TopicDescriptions {
         TopicDescription.Builder description = TopicDescription.newBuilder()
                 .setName(topic.name())
                 .setId(topic.id().toString())
-                .setInternal(topic.internal());
+                .setInternal(InternalTopics.includes(topic));
         for (int number = 0; number < topic.partitions().size(); number++)
             description.addPartitions(partition(topic, number));
         TopicConfigSchema.keys().forEach(key -> description.addConfig(entry(key, topic)));

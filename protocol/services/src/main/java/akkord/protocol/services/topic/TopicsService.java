@@ -30,6 +30,7 @@ import akkord.protocol.grpc.v1.ListTopicsResponse;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.common.LocalLeaders;
@@ -61,13 +62,16 @@ public final class TopicsService implements Topics {
 
     @Override
     public CompletionStage<CreateTopicResponse> create(CreateTopicRequest in) {
-        NewTopic topic = new NewTopic(
-                in.getName(),
-                in.getPartitions() == 0 ? -1 : in.getPartitions(),
-                in.getReplicationFactor() == 0 ? -1 : in.getReplicationFactor(),
-                List.of(),
-                in.getConfigMap(),
-                false);
+        int partitions = in.getPartitions() == 0 ? -1 : in.getPartitions();
+        NewTopic topic = in.getGrowReplicas() && in.getReplicationFactor() >= 0
+                ? creation.growing(in.getName(), partitions, in.getReplicationFactor(), in.getConfigMap(), false)
+                : new NewTopic(
+                        in.getName(),
+                        partitions,
+                        in.getReplicationFactor() == 0 ? -1 : in.getReplicationFactor(),
+                        List.of(),
+                        in.getConfigMap(),
+                        false);
         return creation.create(topic, in.getValidateOnly())
                 .thenApply(TopicsService::accepted)
                 .thenCompose(result -> in.getValidateOnly()
@@ -81,7 +85,7 @@ public final class TopicsService implements Topics {
     public CompletionStage<ListTopicsResponse> list(ListTopicsRequest in) {
         ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder();
         context.metadata().image().topics().values().stream()
-                .filter(topic -> in.getIncludeInternal() || !topic.internal())
+                .filter(topic -> in.getIncludeInternal() || !InternalTopics.includes(topic))
                 .sorted(Comparator.comparing(TopicImage::name))
                 .forEach(topic -> response.addTopics(summary(topic)));
         return CompletableFuture.completedFuture(response.build());
@@ -162,7 +166,7 @@ public final class TopicsService implements Topics {
                         topic.partitions().isEmpty()
                                 ? 0
                                 : topic.partitions().get(0).replicationFactor())
-                .setInternal(topic.internal())
+                .setInternal(InternalTopics.includes(topic))
                 .build();
     }
 }

@@ -4,6 +4,7 @@ import akkord.protocol.door.stomp.frame.Command;
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.frame.Version;
+import akkord.protocol.security.Caller;
 import akkord.protocol.services.access.Credentials;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,10 +12,12 @@ import java.util.regex.Pattern;
 /**
  * The terms of a connection, negotiated from its CONNECT frame.
  *
+ * @param host the header {@code host}; empty if there is none
  * @param sendMillis the interval of the node's heart-beats; 0 for none
  * @param receiveMillis the interval of the client's heart-beats; 0 for none
  */
-record Connect(Version version, Credentials credentials, String clientId, long sendMillis, long receiveMillis) {
+record Connect(
+        Version version, Credentials credentials, String clientId, String host, long sendMillis, long receiveMillis) {
 
     private static final Pattern HEART_BEAT = Pattern.compile(" *(\\d{1,9}) *, *(\\d{1,9}) *");
     private static final int CLIENT_ID_CHARS_MAX = 255;
@@ -35,8 +38,16 @@ record Connect(Version version, Credentials credentials, String clientId, long s
                 version,
                 credentials(frame),
                 clientId,
+                frame.headers().getOrDefault("host", ""),
                 interval(beats.group(2), heartBeatMillisMin),
                 interval(beats.group(1), heartBeatMillisMin));
+    }
+
+    /** The client's user. On a port without logins that is the name which the client has sent, as with AMQP. */
+    String user(Caller caller) {
+        return caller.principal().equals(Caller.ANONYMOUS) && credentials instanceof Credentials.Password sent
+                ? sent.user()
+                : caller.name();
     }
 
     /** A passcode without a login is a token. */

@@ -26,10 +26,11 @@ final class Session {
     private final Subscriptions subscriptions;
     private final Transactions transactions;
 
-    Session(SubscriptionContext context, MetadataCache metadata, long transactionBytesMax) {
+    Session(SubscriptionContext context, String user, MetadataCache metadata, long transactionBytesMax) {
         this.context = context;
         sender = new Sender(
                 context.declarations(),
+                user,
                 metadata,
                 NodeMemory.of(context.system()),
                 context.connection().executor());
@@ -51,7 +52,7 @@ final class Session {
         boolean isInTransaction = frame.header(Transactions.HEADER) != null;
         return switch (frame.command()) {
             case CONNECT, STOMP -> throw StompException.outOfOrder("the connection is established already");
-            case SEND -> isInTransaction ? hold(frame, () -> Sender.check(frame)) : send(frame, receipt, true);
+            case SEND -> isInTransaction ? hold(frame, () -> sender.check(frame)) : send(frame, receipt, true);
             case ACK, NACK ->
                 isInTransaction
                         ? hold(frame, () -> subscriptions.checkAcknowledgements(List.of(frame)))

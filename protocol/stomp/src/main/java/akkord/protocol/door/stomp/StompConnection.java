@@ -2,7 +2,7 @@ package akkord.protocol.door.stomp;
 
 import akkord.protocol.door.stomp.Sequencer.Step;
 import akkord.protocol.door.stomp.destination.Declarations;
-import akkord.protocol.door.stomp.destination.DefaultHost;
+import akkord.protocol.door.stomp.destination.SessionHost;
 import akkord.protocol.door.stomp.frame.Command;
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.FrameDecoder;
@@ -196,25 +196,39 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
     private CompletionStage<?> logIn(Connect terms) {
         return services.logIn(
                         new LoginRequest(connection.address(), connection.tls(), terms.credentials(), terms.clientId()))
-                .thenAcceptAsync(client -> connected(client, terms), connection.executor());
+                .thenComposeAsync(client -> openHost(client, terms), connection.executor());
     }
 
-    private void connected(Client client, Connect terms) {
-        String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    private CompletionStage<?> openHost(Client client, Connect terms) {
         Connection.Facts facts = new Connection.Facts(
                 "STOMP " + version.number(), connection.address().getHostAddress(), terms.clientId(), "", 0, 0);
+        SessionHost host = new SessionHost(client, facts, this::fail, connection.executor());
+        return host.choose(terms.host(), settings.refusesUnknownHosts())
+                .thenAcceptAsync(
+                        queues -> {
+                            if (hasEnded) host.close();
+                            else connected(new Declarations(client, queues, host), terms);
+                        },
+                        connection.executor());
+    }
+
+    private void connected(Declarations declarations, Connect terms) {
+        String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
         SubscriptionContext context = new SubscriptionContext(
                 services.system(),
                 connection,
                 version,
                 id,
-                new Declarations(
-                        client, client.queues(), new DefaultHost(client, facts, this::fail, connection.executor())),
+                declarations,
                 services.sharedReader(),
                 memory,
                 settings.subscriptions(),
                 this::fail);
-        session = new Session(context, services.metadata(), settings.transactionBytesMax());
+        session = new Session(
+                context,
+                terms.user(declarations.client().caller()),
+                services.metadata(),
+                settings.transactionBytesMax());
         decoder.useVersion(version);
         connection.loggedIn();
         channel.write(new FrameEncoder(Version.V1_0, "CONNECTED")

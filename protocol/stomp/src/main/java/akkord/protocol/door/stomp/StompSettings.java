@@ -12,7 +12,8 @@ record StompSettings(
         Duration heartBeatMin,
         int inFlightMax,
         long inFlightBytesMax,
-        long transactionBytesMax) {
+        long transactionBytesMax,
+        boolean refusesUnknownHosts) {
 
     static StompSettings from(Config stomp) {
         return new StompSettings(
@@ -27,6 +28,7 @@ record StompSettings(
                 stomp.getDuration("heart-beat-min"),
                 Math.max(1, stomp.getInt("in-flight-max")),
                 Math.max(1, stomp.getBytes("in-flight-size-max")),
-                stomp.getBytes("transaction-size-max"));
+                stomp.getBytes("transaction-size-max"),
+                stomp.getBoolean("refuse-unknown-hosts"));
     }
 }

@@ -1,6 +1,7 @@
 package akkord.protocol.door.kafka.connection;
 
 import akkord.protocol.net.ConnectionLimits;
+import com.google.common.primitives.Ints;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Counts a connection against the connection limits. Followers are exempt, or clients could keep replicas from their
  * leader. Kafka has a separate listener for brokers; here nodes and clients may share a port and an address, so only
  * the first request tells them apart. A connection over the limit is therefore refused only after its first request. If
- * nodes authenticate, the exemption starts after the login. Leaves the pipeline with the first request. Event loop
+ * nodes authenticate, the exemption starts after the login; otherwise it needs one of the {@link FollowerPlaces}. Leaves the pipeline with the first request. Event loop
  * only.
  */
 final class Admission extends ChannelInboundHandlerAdapter {
@@ -31,6 +32,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     private static final int CLIENT_ID_AT = 14;
 
     private final ConnectionLimits limits;
+    private final FollowerPlaces followers;
     private final InetAddress address;
     private final boolean nodesLogIn;
     private Place place = Place.NONE;
@@ -43,7 +45,8 @@ final class Admission extends ChannelInboundHandlerAdapter {
         BEYOND
     }
 
-    Admission(ConnectionLimits limits, InetAddress address, boolean nodesLogIn) {
+    Admission(ConnectionLimits limits, FollowerPlaces followers, InetAddress address, boolean nodesLogIn) {
+        this.followers = followers;
         this.nodesLogIn = nodesLogIn;
         this.limits = limits;
         this.address = address;
@@ -88,15 +91,27 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (isFollower((ByteBuf) message)) {
-            if (!nodesLogIn) leaveAsNode();
-        } else if (place == Place.BEYOND) {
+        boolean claimsToFollow = isFollower((ByteBuf) message);
+        boolean mayBeNode = claimsToFollow && (nodesLogIn || takeFollowerPlace(context, (ByteBuf) message));
+        if (!mayBeNode && place == Place.BEYOND) {
             ((ByteBuf) message).release();
             refuse(context);
             return;
         }
         context.pipeline().remove(this);
         context.fireChannelRead(message);
+    }
+
+    private boolean takeFollowerPlace(ChannelHandlerContext context, ByteBuf first) {
+        int begin = first.readerIndex() + CLIENT_ID_AT;
+        int length = first.getShort(begin - Short.BYTES);
+        int prefix = Listener.FOLLOWERS_CLIENT_ID.length();
+        if (length <= prefix || begin + length > first.writerIndex()) return false;
+        Integer node = Ints.tryParse(first.toString(begin + prefix, length - prefix, StandardCharsets.ISO_8859_1));
+        if (node == null || !followers.take(node)) return false;
+        context.channel().closeFuture().addListener(closed -> followers.release(node));
+        leaveAsNode();
+        return true;
     }
 
     private void refuse(ChannelHandlerContext context) {

@@ -297,10 +297,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     }
 
     /**
-     * Closes the connection if it is idle, does not read its last responses, or sends a request too slowly. Any thread.
+     * Closes the connection if it is idle, does not read its last responses, has lost its user, or sends a request too slowly. Any thread.
      */
     void sweep(long nowNanos) {
         if (liveness.isOver(nowNanos)) channel.eventLoop().execute(this::giveUp);
+        else if (login.isUserRemoved()) channel.eventLoop().execute(() -> hangUp(Login.USER_REMOVED));
         else if (liveness.isTooSlow(nowNanos, frames.bytesSoFar()))
             channel.eventLoop().execute(() -> hangUp("it took too long to send a request"));
     }

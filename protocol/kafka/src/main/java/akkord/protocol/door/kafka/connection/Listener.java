@@ -58,6 +58,7 @@ public final class Listener {
     private final ListenerSettings settings;
     private final Services services;
     private final ConnectionLimits limits;
+    private final FollowerPlaces followers;
     private final SharedMemory memory;
     private final EventLoopGroup loops;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
@@ -71,6 +72,7 @@ public final class Listener {
         this.settings = settings;
         this.services = services;
         this.limits = new ConnectionLimits(settings.connectionCounts());
+        this.followers = new FollowerPlaces(services.isOtherNode());
         this.memory = SharedMemory.of(settings, services.memory().limits());
         this.loops = new MultiThreadIoEventLoopGroup(
                 settings.eventLoops(), new DefaultThreadFactory("akkord-kafka", true), transport.handlers());
@@ -155,7 +157,8 @@ public final class Listener {
             channel.close();
             return;
         }
-        Admission admission = new Admission(limits, address, security.secret().isPresent());
+        Admission admission =
+                new Admission(limits, followers, address, security.secret().isPresent());
         MemoryAccount account = services.memory().open(Pool.KAFKA_CONNECTIONS);
         channel.closeFuture().addListener(ended -> account.close());
         long heapBytes = tls == null ? PLAIN_CONNECTION_BYTES : ENCRYPTED_CONNECTION_BYTES;

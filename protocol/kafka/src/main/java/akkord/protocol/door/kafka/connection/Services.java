@@ -3,11 +3,13 @@ package akkord.protocol.door.kafka.connection;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.quota.QuotaLedger;
 import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
 
 /**
  * The services that all connections of a door share.
  *
  * @param workers for requests that may block; rejects tasks when its queue is full
+ * @param isOtherNode whether the cluster has another node with that id
  */
 public record Services(
         RequestKinds kinds,
@@ -15,9 +17,10 @@ public record Services(
         Page page,
         TransferCounters counters,
         QuotaLedger quotas,
-        MemoryBudget memory) {
-    /** Without quotas and without a limit on memory. */
+        MemoryBudget memory,
+        IntPredicate isOtherNode) {
+    /** Without quotas, without a limit on memory, and without other nodes. */
     public Services(RequestKinds kinds, Executor workers, Page page, TransferCounters counters) {
-        this(kinds, workers, page, counters, QuotaLedger.NONE, MemoryBudget.unlimited());
+        this(kinds, workers, page, counters, QuotaLedger.NONE, MemoryBudget.unlimited(), node -> false);
     }
 }

@@ -7,6 +7,7 @@ import akkord.protocol.security.Caller;
 import akkord.protocol.security.authentication.AuthenticationException;
 import akkord.protocol.security.authentication.Identity;
 import akkord.protocol.security.authentication.Mechanism;
+import akkord.protocol.security.authentication.Passwords;
 import akkord.protocol.security.listener.ListenerSecurity;
 import akkord.protocol.security.sasl.NodeExchange;
 import akkord.protocol.security.sasl.SaslExchange;
@@ -48,6 +49,8 @@ public final class Login {
      */
     private static final int API_VERSIONS_MAX = 4;
 
+    public static final String USER_REMOVED = "its user was removed";
+
     private final ListenerSecurity listener;
     private final InetAddress address;
     private final EventLoop loop;
@@ -62,6 +65,9 @@ public final class Login {
     private boolean bareTokens;
     private int apiVersionsAsked;
     private long endsAtMillis = Identity.NEVER;
+
+    /** The connection's user, if that has logged in with a password that the cluster stores. */
+    private volatile @Nullable String storedUser;
 
     private enum Stage {
         UNKNOWN,
@@ -120,8 +126,20 @@ public final class Login {
         return stage == Stage.KNOWN ? Integer.MAX_VALUE : unknownBytesMax;
     }
 
+    /** Whether the user has been removed since the login. A changed password leaves connections open, as in Kafka. Any thread. */
+    public boolean isUserRemoved() {
+        String user = storedUser;
+        return user != null && !isStored(user);
+    }
+
+    private boolean isStored(String user) {
+        Passwords passwords = listener.authenticator().passwords();
+        return passwords != null && passwords.isStored(user);
+    }
+
     /** Why this request kind closes the connection in the current state; null if it is allowed. */
     public @Nullable String objection(ApiKeys request) {
+        if (isUserRemoved()) return USER_REMOVED;
         if (stage == Stage.KNOWN) {
             boolean isOver = endsAtMillis != Identity.NEVER && System.currentTimeMillis() > endsAtMillis;
             return isOver && request != ApiKeys.SASL_HANDSHAKE
@@ -207,6 +225,9 @@ public final class Login {
                 : listener.settings().ofMechanism(String.valueOf(mechanism)).number("connections.max.reauth.ms");
         endsAtMillis = limit > 0 && limit < identity.expiresAtMillis() - now ? now + limit : identity.expiresAtMillis();
         hasLoggedIn = true;
+        boolean byPassword =
+                !identity.node() && !Mechanism.OAUTHBEARER.saslName().equals(mechanism);
+        if (byPassword && isStored(identity.user())) storedUser = identity.user();
         exchange = null;
         know(identity.caller(address));
         return endsAtMillis == Identity.NEVER ? 0 : Math.max(1, endsAtMillis - now);

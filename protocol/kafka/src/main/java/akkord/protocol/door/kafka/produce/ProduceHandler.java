@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.produce;
 
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
@@ -7,7 +8,9 @@ import akkord.protocol.door.kafka.handler.CurrentLeaders;
 import akkord.protocol.door.kafka.handler.Ids;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.door.kafka.produce.ProduceTarget.Place;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.partition.Acks;
+import akkord.protocol.queue.UserIds;
 import akkord.protocol.time.SteadyTime;
 import akkord.protocol.transaction.TransactionalProducer;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -26,11 +29,13 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
 
     private static final int BY_ID_FROM = 13;
 
+    private final ProduceContext context;
     private final Leaders leaders;
     private final CurrentLeaders current;
     private final ValidatedBatches route;
 
     ProduceHandler(ProduceContext context, Leaders leaders, CurrentLeaders current) {
+        this.context = context;
         this.leaders = leaders;
         this.current = current;
         this.route = new ValidatedBatches(context, new BatchRoute(leaders));
@@ -51,10 +56,15 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
             TopicId id = call.version() >= BY_ID_FROM ? Ids.ours(topic.topicId()) : null;
             String name = id == null ? topic.name() : leaders.name(id);
             boolean denied = name != null && !call.mayUse(name);
+            Refusal internal = name == null
+                    ? null
+                    : InternalTopics.refusalOfChange(context.metadata().image(), name, call.clientId())
+                            .orElse(null);
             for (PartitionProduceData data : topic.partitionData()) {
                 PartitionProduceResponse slot = answer.slot(topic, data.index());
                 Place place = new Place(topic.name(), Ids.ours(topic.topicId()), data.index());
                 if (denied) answer.refuse(slot, Errors.TOPIC_AUTHORIZATION_FAILED, null);
+                else if (internal != null) answer.refuse(slot, Errors.INVALID_TOPIC_EXCEPTION, internal.message());
                 else
                     append(
                             call,
@@ -84,8 +94,12 @@ final class ProduceHandler implements RequestHandler<ProduceRequestData> {
             batch.refuse(Errors.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce version 7 or newer");
             return;
         }
-        String numbering = OffsetDeltaCheck.problem(call, batch.bytes());
-        if (numbering != null) batch.refuse(Errors.INVALID_RECORD, numbering);
+        String invalid = OffsetDeltaCheck.problem(call, batch.bytes());
+        if (invalid == null
+                && to.name() != null
+                && UserIds.areChecked(context.metadata().image(), to.name(), call.caller()))
+            invalid = UserIds.problem(call.caller().name(), batch.bytes()).orElse(null);
+        if (invalid != null) batch.refuse(Errors.INVALID_RECORD, invalid);
         else route.send(call, batch);
     }
 

@@ -91,12 +91,11 @@ final class Inspection {
 
     /** Checks the dead-letter queue that these topic settings name, if any. Null: allowed. */
     <S> @Nullable Refusal deadLetterQueueRefusal(
-            Operation needed, Collection<S> settings, Function<S, String> name, Function<S, @Nullable String> value) {
+            Collection<S> settings, Function<S, String> name, Function<S, @Nullable String> value) {
         for (S setting : settings) {
             String text = name.apply(setting).equals(QueueConfig.KEY) ? value.apply(setting) : null;
             if (text == null) continue;
-            Refusal why = QueueConfig.deadLetterTopic(Map.of(QueueConfig.KEY, text))
-                    .map(topic -> refusal(needed, Resource.topic(topic)))
+            Refusal why = QueueConfig.refusalOfRights(Map.of(QueueConfig.KEY, text), rights())
                     .orElse(null);
             if (why != null) return why;
         }

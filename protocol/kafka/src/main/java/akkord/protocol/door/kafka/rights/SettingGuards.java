@@ -123,7 +123,7 @@ final class SettingGuards {
             Function<S, String> key,
             Function<S, String> value) {
         Refusal why = inspection.refusal(needed, resource);
-        if (why == null) why = inspection.deadLetterQueueRefusal(WRITE, settings, key, value);
+        if (why == null) why = inspection.deadLetterQueueRefusal(settings, key, value);
         if (why != null) return why;
         Stream<String> deadLetterTopics = settings.stream()
                 .filter(setting -> key.apply(setting).equals(DEAD_LETTER_TOPIC))

@@ -56,7 +56,7 @@ final class TopicGuards {
                 take(
                         request.topics(),
                         topic -> inspection.deadLetterQueueRefusal(
-                                needed, topic.configs(), CreatableTopicConfig::name, CreatableTopicConfig::value)));
+                                topic.configs(), CreatableTopicConfig::name, CreatableTopicConfig::value)));
     }
 
     /** Hides details that the caller may not see: a new topic's settings, and the topic that a name collides with. */

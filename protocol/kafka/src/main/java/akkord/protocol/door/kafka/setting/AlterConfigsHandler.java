@@ -26,7 +26,7 @@ final class AlterConfigsHandler implements RequestHandler<AlterConfigsRequestDat
 
     @Override
     public void handle(Call call, AlterConfigsRequestData request) {
-        ConfigChanges changes = new ConfigChanges(context, shown);
+        ConfigChanges changes = new ConfigChanges(context, shown, call.clientId());
         for (AlterConfigsResource resource : request.resources())
             changes.add(resource.resourceType(), resource.resourceName(), true, () -> ops(resource));
         changes.apply(request.validateOnly()).whenComplete((outcomes, fault) -> {

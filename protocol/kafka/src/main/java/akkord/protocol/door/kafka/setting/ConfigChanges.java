@@ -10,6 +10,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.door.kafka.handler.MetadataWait;
 import akkord.protocol.group.GroupName;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +25,14 @@ final class ConfigChanges {
 
     private final SettingContext context;
     private final MetadataWait shown;
+    private final @Nullable String clientId;
     private final List<@Nullable Refusal> outcomes = new ArrayList<>();
     private final List<Integer> places = new ArrayList<>();
     private final List<ConfigChange> changes = new ArrayList<>();
     private final LoggerChanges loggers;
 
-    ConfigChanges(SettingContext context, MetadataWait shown) {
+    ConfigChanges(SettingContext context, MetadataWait shown, @Nullable String clientId) {
+        this.clientId = clientId;
         this.context = context;
         this.shown = shown;
         this.loggers = new LoggerChanges(context.loggers());
@@ -45,6 +48,8 @@ final class ConfigChanges {
                 return;
             }
             ConfigChange change = change(type, name, replaceAll, ops.get());
+            if (type == ResourceType.TOPIC && !onlyThrottles(change))
+                InternalTopics.checkChange(context.metadata().image(), name, clientId);
             places.add(outcomes.size());
             changes.add(change);
             outcomes.add(null);
@@ -62,6 +67,12 @@ final class ConfigChanges {
                 throw new RefusedException(
                         ErrorCode.INVALID_REQUEST, "settings of resources of type " + type + " cannot be changed here");
         };
+    }
+
+    /** Kafka's reassignment tool sets and removes these on every topic that it moves. */
+    private static boolean onlyThrottles(ConfigChange change) {
+        return !change.replaceAll()
+                && change.ops().stream().allMatch(op -> op.name().endsWith(".replication.throttled.replicas"));
     }
 
     private String existing(String topic) {

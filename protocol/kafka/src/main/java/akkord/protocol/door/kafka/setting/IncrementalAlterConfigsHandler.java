@@ -28,7 +28,7 @@ final class IncrementalAlterConfigsHandler implements RequestHandler<Incremental
 
     @Override
     public void handle(Call call, IncrementalAlterConfigsRequestData request) {
-        ConfigChanges changes = new ConfigChanges(context, shown);
+        ConfigChanges changes = new ConfigChanges(context, shown, call.clientId());
         for (AlterConfigsResource resource : request.resources())
             changes.add(resource.resourceType(), resource.resourceName(), false, () -> ops(resource));
         changes.apply(request.validateOnly()).whenComplete((outcomes, fault) -> {

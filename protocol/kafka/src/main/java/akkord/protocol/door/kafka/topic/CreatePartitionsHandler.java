@@ -11,6 +11,7 @@ import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Failures;
 import akkord.protocol.door.kafka.handler.Timeouts;
+import akkord.protocol.metadata.InternalTopics;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -47,6 +48,7 @@ final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRe
             if (twice.contains(topic.name())) continue;
             try {
                 Timeouts.check(request.timeoutMs());
+                InternalTopics.checkChange(context.metadata().image(), topic.name(), call.clientId());
                 wanted.add(more(topic));
             } catch (RefusedException why) {
                 refused.put(topic.name(), why.refusal());

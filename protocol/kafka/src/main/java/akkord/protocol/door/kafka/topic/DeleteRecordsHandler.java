@@ -4,6 +4,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Leaders;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.partition.PartitionCommand.DeleteRecords;
 import akkord.protocol.partition.PartitionCommand.DeleteRecordsResult;
 import akkord.protocol.partition.Reply;
@@ -22,9 +23,11 @@ final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsRequestD
 
     private static final long NONE = -1;
 
+    private final TopicContext context;
     private final Leaders leaders;
 
-    DeleteRecordsHandler(Leaders leaders) {
+    DeleteRecordsHandler(TopicContext context, Leaders leaders) {
+        this.context = context;
         this.leaders = leaders;
     }
 
@@ -40,6 +43,9 @@ final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsRequestD
         for (DeleteRecordsTopic topic : request.topics()) {
             DeleteRecordsTopicResult result = new DeleteRecordsTopicResult().setName(topic.name());
             response.topics().add(result);
+            boolean isInternal = InternalTopics.refusalOfChange(
+                            context.metadata().image(), topic.name(), call.clientId())
+                    .isPresent();
             for (DeleteRecordsPartition partition : topic.partitions()) {
                 DeleteRecordsPartitionResult slot = new DeleteRecordsPartitionResult()
                         .setPartitionIndex(partition.partitionIndex())
@@ -51,7 +57,9 @@ final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsRequestD
                     fill(slot, outcome);
                     countDown.run();
                 };
-                Errors refused = delete(name, new DeleteRecords(partition.offset(), deadlineMillis, reply));
+                Errors refused = isInternal
+                        ? Errors.POLICY_VIOLATION
+                        : delete(name, new DeleteRecords(partition.offset(), deadlineMillis, reply));
                 if (refused == Errors.NONE) continue;
                 slot.setErrorCode(refused.code());
                 countDown.run();

@@ -50,7 +50,7 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequestDat
         DeletionNames names = new DeletionNames(refs, context.metadata().image());
         for (TopicRef ref : names.once()) {
             DeletableTopicResult result = named(ref);
-            Refusal why = names.problem(ref, request.timeoutMs());
+            Refusal why = names.problem(ref, request.timeoutMs(), call.clientId());
             if (why == null) {
                 places.add(results.size());
                 asked.add(ref);

@@ -6,6 +6,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.door.kafka.handler.Timeouts;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataImage;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +41,7 @@ final class DeletionNames {
 
     /** Why the deletion is refused before it reaches the controller, or null. */
     @Nullable
-    Refusal problem(TopicRef ref, int timeoutMillis) {
+    Refusal problem(TopicRef ref, int timeoutMillis, @Nullable String clientId) {
         String name = ref.name();
         if (name == null && ref.id() == null) return invalid("neither a topic's name nor its id is given");
         if (name != null && ref.id() != null) return invalid("both a topic's name and its id are given");
@@ -51,9 +52,11 @@ final class DeletionNames {
             return new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, "there is no topic with this id");
         try {
             Timeouts.check(timeoutMillis);
+            InternalTopics.checkChange(
+                    image, name != null ? name : image.topicNames().getOrDefault(ref.id(), ""), clientId);
             return null;
-        } catch (RefusedException noTime) {
-            return noTime.refusal();
+        } catch (RefusedException refused) {
+            return refused.refusal();
         }
     }
 

@@ -6,6 +6,7 @@ import akkord.protocol.door.kafka.connection.RequestHandler;
 import akkord.protocol.door.kafka.handler.Ids;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.door.kafka.handler.Operations;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
@@ -102,9 +103,7 @@ final class DescribeTopicPartitionsHandler implements RequestHandler<DescribeTop
             described.setErrorCode(why.code());
             return 0;
         }
-        described
-                .setTopicId(Ids.wire(topic.get().id()))
-                .setIsInternal(topic.get().internal());
+        described.setTopicId(Ids.wire(topic.get().id())).setIsInternal(InternalTopics.includes(topic.get()));
         int end = topic.get().partitions().size();
         int last = (int) Math.min(end, (long) first + room);
         for (int number = first; number < last; number++)

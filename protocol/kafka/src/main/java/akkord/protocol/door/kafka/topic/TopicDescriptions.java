@@ -4,6 +4,7 @@ import akkord.protocol.config.TopicName;
 import akkord.protocol.door.kafka.handler.Ids;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.door.kafka.handler.Operations;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
@@ -52,7 +53,7 @@ final class TopicDescriptions {
         return new MetadataResponseTopic()
                 .setName(topic.name())
                 .setTopicId(Ids.wire(topic.id()))
-                .setIsInternal(topic.internal())
+                .setIsInternal(InternalTopics.includes(topic))
                 .setPartitions(partitions)
                 .setTopicAuthorizedOperations(Operations.TOPIC.bits(operations));
     }

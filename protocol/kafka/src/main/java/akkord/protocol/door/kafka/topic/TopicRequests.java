@@ -23,7 +23,7 @@ public final class TopicRequests {
                 new RequestRow(ApiKeys.METADATA, 0, 13, EVENT_LOOP, new MetadataHandler(context, topics, autoCreation)),
                 new RequestRow(ApiKeys.CREATE_TOPICS, 2, 7, EVENT_LOOP, new CreateTopicsHandler(context, readiness)),
                 new RequestRow(ApiKeys.DELETE_TOPICS, 1, 6, EVENT_LOOP, new DeleteTopicsHandler(context, changes)),
-                new RequestRow(ApiKeys.DELETE_RECORDS, 0, 2, EVENT_LOOP, new DeleteRecordsHandler(leaders)),
+                new RequestRow(ApiKeys.DELETE_RECORDS, 0, 2, EVENT_LOOP, new DeleteRecordsHandler(context, leaders)),
                 new RequestRow(
                         ApiKeys.CREATE_PARTITIONS, 0, 3, EVENT_LOOP, new CreatePartitionsHandler(context, readiness)),
                 new RequestRow(

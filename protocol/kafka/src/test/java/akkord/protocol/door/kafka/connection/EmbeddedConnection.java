@@ -68,8 +68,8 @@ public final class EmbeddedConnection implements AutoCloseable {
                 8192,
                 NEVER,
                 NEVER);
-        Services services =
-                new Services(kinds, Runnable::run, new NoPage(), new TransferCounters(), QuotaLedger.NONE, budget);
+        Services services = new Services(
+                kinds, Runnable::run, new NoPage(), new TransferCounters(), QuotaLedger.NONE, budget, node -> false);
         channel.config().setWriteBufferWaterMark(UNSENT);
         Login login =
                 new Login(ListenerSecurity.OPEN, InetAddress.getLoopbackAddress(), channel.eventLoop(), caller -> {});

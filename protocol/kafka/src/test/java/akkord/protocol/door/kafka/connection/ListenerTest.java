@@ -3,8 +3,10 @@ package akkord.protocol.door.kafka.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.door.kafka.connection.RequestRow.Where;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.net.ConnectionCounts;
 import akkord.protocol.net.Transport;
+import akkord.protocol.quota.QuotaLedger;
 import io.netty.buffer.ByteBuf;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -78,7 +80,10 @@ class ListenerTest {
                 key -> key == ApiKeys.DELETE_GROUPS.id ? kind : key == ApiKeys.FETCH.id ? fetch : null,
                 Runnable::run,
                 new NoPage(),
-                new TransferCounters());
+                new TransferCounters(),
+                QuotaLedger.NONE,
+                MemoryBudget.unlimited(),
+                node -> node == 2);
         listener = Listener.bind(settings, services, Transport.of(transport), new InetSocketAddress("127.0.0.1", 0))
                 .toCompletableFuture()
                 .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -299,9 +304,26 @@ class ListenerTest {
         assertThat(isEnded(connect("127.0.0.1"))).as("one that says nothing").isTrue();
     }
 
+    @Test
+    void aClientThatClaimsToFollowIsCountedUnlessTheNodeThatItNamesHasAFreePlace() throws Exception {
+        open("nio", 1, 100, Map.of(), Duration.ofMinutes(10));
+        answeredOn(connect("127.0.0.1"));
+
+        assertThat(isEnded(claim(connect("127.0.0.1"), 7))).as("no such node").isTrue();
+        for (int place = 0; place < FollowerPlaces.PER_NODE; place++) follow(connect("127.0.0.1"));
+        assertThat(isEnded(claim(connect("127.0.0.1"), 2))).as("one too many").isTrue();
+        assertThat(held).isEmpty();
+    }
+
+    private static Socket claim(Socket client, int node) throws IOException {
+        ByteBuf fetch =
+                EmbeddedConnection.request(ApiKeys.FETCH, FETCH, 5, "akkord-replica-" + node, new FetchRequestData());
+        fetch.readBytes(client.getOutputStream(), fetch.readableBytes());
+        return client;
+    }
+
     private Socket follow(Socket node) throws IOException {
-        ByteBuf fetch = EmbeddedConnection.request(ApiKeys.FETCH, FETCH, 5, "akkord-replica-2", new FetchRequestData());
-        fetch.readBytes(node.getOutputStream(), fetch.readableBytes());
+        claim(node, 2);
         await(() -> !held.isEmpty());
         held.remove().answer(new FetchResponseData());
         assertThat(answered(node)).isEqualTo(5);

@@ -5,7 +5,6 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.metadata.MetadataCache;
-import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.queue.QueueConfig;
@@ -107,7 +106,7 @@ public final class MqttTopics {
         return create(topic, 0, Map.of());
     }
 
-    /** Creates a durable queue with MQTT's replication factor. A declared one would get the node's default, which may be 1. */
+    /** Creates a durable queue with MQTT's replication factor. */
     CompletionStage<Void> create(QueueConfig queue) {
         return create(QueueName.topic(queue.name()), 1, queues.topicConfig(queue));
     }
@@ -115,15 +114,11 @@ public final class MqttTopics {
     /** @param partitions 0 for the node's default */
     private CompletableFuture<Void> create(String topic, int partitions, Map<String, String> config) {
         if (exists(topic)) return CompletableFuture.completedFuture(null);
-        // An unreachable node counts: the creation is then refused for a moment, which is better than too few replicas
-        // for good.
-        long nodes = metadata.image().nodes().values().stream()
-                .filter(each -> each.status() != NodeStatus.DOWN)
-                .count();
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(topic)
                 .setPartitions(partitions)
-                .setReplicationFactor((int) Math.max(1, Math.min(nodes, settings.replicationFactor())))
+                .setReplicationFactor(settings.replicationFactor())
+                .setGrowReplicas(true)
                 .putAllConfig(config)
                 .build();
         return CompletableFuture.completedFuture(request)

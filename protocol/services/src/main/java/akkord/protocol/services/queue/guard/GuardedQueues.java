@@ -8,6 +8,7 @@ import static akkord.protocol.security.Operation.WRITE;
 
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.security.QueueOwners;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.GuardContext;
@@ -44,7 +45,9 @@ public final class GuardedQueues implements Queues {
 
     @Override
     public CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
-        if (name.isEmpty() && options.kind() != QueueOptions.Kind.DURABLE) return declare(newName.get(), options);
+        if (name.isEmpty() && options.kind() != QueueOptions.Kind.DURABLE)
+            return declare(
+                    QueueOwners.owned(newName.get(), guard.login().caller().principal()), options);
         return unguarded.find(name).thenCompose(existing -> {
             // a client that may create the queue may also learn that it exists
             Rights rights = guard.rights("Declare");

@@ -51,6 +51,6 @@ public record QueueGuard(Login login, GuardContext context) {
     }
 
     public static Resource resource(String queue) {
-        return Resource.topic(QueueName.topic(queue));
+        return QueueName.resource(queue);
     }
 }

@@ -14,17 +14,18 @@ final class GeneratedNames {
 
     private static final String PREFIX = "amq.gen-";
     private static final Pattern NAME = Pattern.compile(Pattern.quote(PREFIX) + "(\\d{1,10})-[\\w-]{24}");
-    private static final int RANDOM_BYTES = 9;
+    private static final int CONNECTION_BYTES = 6;
+    private static final int OWN_BYTES = 12;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final String ownPrefix;
 
     GeneratedNames(int node) {
-        ownPrefix = PREFIX + node + "-" + random();
+        ownPrefix = PREFIX + node + "-" + random(CONNECTION_BYTES);
     }
 
     String next() {
-        return ownPrefix + random();
+        return ownPrefix + random(OWN_BYTES);
     }
 
     /** Only the generating connection may create a queue of such a name. Another could otherwise intercept late replies. */
@@ -39,8 +40,8 @@ final class GeneratedNames {
         return parts.matches() ? OptionalInt.of((int) Long.parseLong(parts.group(1))) : OptionalInt.empty();
     }
 
-    private static String random() {
-        byte[] bytes = new byte[RANDOM_BYTES];
+    private static String random(int count) {
+        byte[] bytes = new byte[count];
         RANDOM.nextBytes(bytes);
         return Base64.getUrlEncoder().encodeToString(bytes);
     }

@@ -13,6 +13,7 @@ import akkord.protocol.grpc.v1.SqlError;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
@@ -56,6 +57,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
                 });
         Caller owner = caller.caller();
         context.rights().apply(owner).require(Operation.WRITE, Resource.topic(statement.topic()));
+        InternalTopics.checkChange(context.metadata().image(), statement.topic(), null);
         LiveDefinition created = LiveDefinition.newBuilder()
                 .setId(UUID.randomUUID().toString())
                 .setSelect(statement.query().select().strip())
@@ -64,6 +66,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
                 .setOutputTopic(statement.topic())
                 .setKeyColumn(statement.keyColumn())
                 .setOwner(owner.principal())
+                .setOwnerHasPassword(context.hasPassword(owner))
                 .setOwnerAddress(ByteString.copyFrom(owner.address().getAddress()))
                 .setStart(check(statement, request))
                 .build();
@@ -171,7 +174,10 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
         if (context.metadata().image().topic(topic).isPresent()) return;
         try {
             await(caller.service(Topics.class)
-                    .create(CreateTopicRequest.newBuilder().setName(topic).build()));
+                    .create(CreateTopicRequest.newBuilder()
+                            .setName(topic)
+                            .setGrowReplicas(true)
+                            .build()));
         } catch (CallFailure refused) {
             if (refused.code() != Status.Code.ALREADY_EXISTS) throw refused;
         }

@@ -44,4 +44,9 @@ public record LiveContext(
     CallerServices own() {
         return services.apply(Caller.node(InetAddress.getLoopbackAddress()));
     }
+
+    /** Whether the caller is one of the users that the cluster stores, as opposed to one with a token or a certificate. */
+    boolean hasPassword(Caller caller) {
+        return metadata.image().security().users().containsKey(caller.name());
+    }
 }

@@ -59,6 +59,9 @@ final class LiveRunner {
     private long backoffMillis = FIRST_BACKOFF_MILLIS;
     private String error = "";
 
+    /** For definitions of 0.3.0, which do not record it. */
+    private boolean hasSeenOwner;
+
     LiveRunner(LiveContext context, LiveStore store, String name) {
         this.context = context;
         this.store = store;
@@ -99,6 +102,7 @@ final class LiveRunner {
                                 ? stored.getCheckpoint()
                                 : definition.getStart());
         commit(writer, status.setError(error));
+        requireOwner(definition);
         awaitQuota(writer, definition, status);
         RunStatement.Builder statement = RunStatement.newBuilder()
                 .setRequest(SqlRequest.newBuilder()
@@ -126,6 +130,7 @@ final class LiveRunner {
         while (true) {
             FromEngine output = await(outputs.pull())
                     .orElseThrow(() -> new SqlFailure(SqlState.ADMIN_SHUTDOWN, "the node is stopping"));
+            requireOwner(definition);
             SqlResponse response = output.getResponse();
             if (response.hasError())
                 throw new SqlFailure(
@@ -141,6 +146,15 @@ final class LiveRunner {
                 awaitQuota(writer, definition, status);
             }
         }
+    }
+
+    private void requireOwner(LiveDefinition definition) {
+        if (context.hasPassword(owner(definition))) hasSeenOwner = true;
+        else if (hasSeenOwner || definition.getOwnerHasPassword())
+            throw new SqlFailure(
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+                    "its owner " + definition.getOwner()
+                            + " was removed: drop the query, and create it as another user");
     }
 
     /** Called between transactions, since an open one would hold back its readers and time out. */

@@ -21,7 +21,6 @@ import akkord.protocol.grpc.v1.QueryProgress;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.Transaction;
 import akkord.protocol.grpc.v1.Transactions;
-import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
@@ -65,7 +64,6 @@ final class LiveStore {
     /** A lost node's open transaction holds back the readers of its partitions until it is fenced, or for this long. */
     private static final int TRANSACTION_MILLIS = 60_000;
 
-    private static final int REPLICAS = 3;
     private static final int LEADER_ATTEMPTS = 150;
     private static final int POLL_MILLIS = 200;
 
@@ -93,12 +91,8 @@ final class LiveStore {
     }
 
     void create() throws InterruptedException {
-        long up = context.metadata().image().nodes().values().stream()
-                .filter(node -> node.status() == NodeStatus.UP)
-                .count();
-        int replicas = (int) Math.max(1, Math.min(REPLICAS, up));
         if (!exists()
-                && !await(context.creation().internal(TopicName.LIVE_QUERIES, 2, replicas, CONFIG))
+                && !await(context.creation().internal(TopicName.LIVE_QUERIES, 2, CONFIG))
                         .internal())
             throw new SqlFailure(
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Finds the queue or topic of a destination, and creates it with the client's rights where the dialect says so. Any thread, unless stated. */
-public record Declarations(Client client, Queues queues, DefaultHost host) {
+public record Declarations(Client client, Queues queues, SessionHost host) {
 
     /** The time also removes a queue whose connection has ended before it could subscribe. */
     private static final QueueOptions SUBSCRIPTION_QUEUE = QueueOptions.builder()
@@ -84,7 +84,10 @@ public record Declarations(Client client, Queues queues, DefaultHost host) {
     }
 
     private CompletionStage<TopicDescription> create(String topic) {
-        return completedFuture(CreateTopicRequest.newBuilder().setName(topic).build())
+        return completedFuture(CreateTopicRequest.newBuilder()
+                        .setName(topic)
+                        .setGrowReplicas(true)
+                        .build())
                 .thenCompose(client.service(Topics.class)::create)
                 .thenApply(CreateTopicResponse::getTopic)
                 .exceptionallyCompose(failure -> is(Status.Code.ALREADY_EXISTS, failure)

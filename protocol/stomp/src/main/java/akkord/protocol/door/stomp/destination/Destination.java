@@ -28,7 +28,7 @@ public sealed interface Destination {
     /** {@code /queue/NAME}, {@code /amq/queue/NAME} and {@code /reply-queue/NAME}. */
     record Queue(String name, IfMissing ifMissing) implements Destination {}
 
-    /** {@code /exchange/NAME/KEY}, for any exchange of the default virtual host that has no topic of its own. */
+    /** {@code /exchange/NAME/KEY}, for any exchange that has no topic of its own. */
     record InExchange(String exchange, String key) implements Destination {}
 
     /** A destination whose messages are records of a topic. */

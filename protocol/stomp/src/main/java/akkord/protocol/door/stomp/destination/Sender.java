@@ -2,11 +2,13 @@ package akkord.protocol.door.stomp.destination;
 
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.door.stomp.frame.Frame;
+import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.UserIds;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.queue.QueueMessage;
@@ -24,17 +26,21 @@ public final class Sender {
 
     private final QueueSender queues;
     private final TopicSender topics;
-    private final DefaultHost host;
+    private final SessionHost host;
+    private final String user;
 
-    public Sender(Declarations declarations, MetadataCache metadata, MemoryBudget memory, Executor eventLoop) {
+    /** @param user the only allowed value of the header {@code user-id} */
+    public Sender(
+            Declarations declarations, String user, MetadataCache metadata, MemoryBudget memory, Executor eventLoop) {
+        this.user = user;
         host = declarations.host();
         queues = new QueueSender(declarations, eventLoop);
         topics = new TopicSender(declarations, metadata, memory, eventLoop);
     }
 
     /** Throws if the destination or a header is malformed, so that a transaction fails before it has stored anything. */
-    public static void check(Frame send) {
-        Destination destination = Destination.parse(send.required("destination"));
+    public void check(Frame send) {
+        Destination destination = destination(send);
         HeaderMapping.toRecord(send, destination, null);
         if (destination instanceof Destination.Log) partition(send);
         if (destination instanceof Destination.Queue queue && queue.ifMissing() == Destination.IfMissing.DECLARE)
@@ -47,7 +53,7 @@ public final class Sender {
      * @param replyTo replaces the frame's {@code reply-to}; null to keep that
      */
     public CompletionStage<?> send(Frame frame, @Nullable String replyTo) {
-        Destination destination = Destination.parse(frame.required("destination"));
+        Destination destination = destination(frame);
         List<RecordHeader> headers = HeaderMapping.toRecord(frame, destination, replyTo);
         String keyText = key(destination, frame);
         ByteString key = keyText == null ? null : ByteString.copyFromUtf8(keyText);
@@ -66,6 +72,15 @@ public final class Sender {
         return destination instanceof Destination.Routed routed
                 ? written.thenCombine(toBindings(routed, message), (stored, copies) -> stored)
                 : written;
+    }
+
+    /** In a plain topic {@code user-id} is an ordinary header. Every other destination can lead to a queue. */
+    private Destination destination(Frame send) {
+        Destination destination = host.destination(send.required("destination"));
+        String claimed = send.header(UserIds.HEADER);
+        if (claimed != null && !claimed.equals(user) && !(destination instanceof Destination.Log))
+            throw send.wrong(UserIds.HEADER, "the connection's user, " + StompException.quoted(user));
+        return destination;
     }
 
     /** A cluster whose feature level is too low has no bindings. */

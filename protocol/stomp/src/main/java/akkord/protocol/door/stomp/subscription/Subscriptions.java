@@ -65,7 +65,7 @@ public final class Subscriptions {
     /** Completes when the subscription gets every message that is sent from then on. */
     public CompletionStage<?> subscribe(Frame frame) {
         String text = frame.required("destination");
-        Destination destination = Destination.parse(text);
+        Destination destination = context.declarations().host().destination(text);
         String id = context.version() == Version.V1_0 ? frame.header("id") : frame.required("id");
         if (frame.header("selector") != null)
             throw new StompException(

@@ -1,11 +1,16 @@
 package akkord.protocol.door.stomp.destination;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.door.stomp.frame.StompException;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.services.client.BrokerFailure;
+import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.VirtualHost;
+import akkord.protocol.services.queue.Queues;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One connection's access to the exchanges of the default virtual host, which is opened at its first use. Event loop only. */
-public final class DefaultHost {
+/** One connection's virtual host. The default one is opened at the first use of its exchanges. Event loop only. */
+public final class SessionHost {
 
     private final Client client;
     private final Connection connection;
@@ -26,7 +31,7 @@ public final class DefaultHost {
     private CompletableFuture<?> opening = completedFuture(null);
 
     /** @param onForcedClose ends the connection */
-    public DefaultHost(Client client, Connection.Facts facts, Consumer<Throwable> onForcedClose, Executor eventLoop) {
+    public SessionHost(Client client, Connection.Facts facts, Consumer<Throwable> onForcedClose, Executor eventLoop) {
         this.client = client;
         this.eventLoop = eventLoop;
         this.connection = new Connection() {
@@ -40,6 +45,43 @@ public final class DefaultHost {
                 eventLoop.execute(() -> onForcedClose.accept(new StompException(Status.Code.UNAVAILABLE, reason)));
             }
         };
+    }
+
+    /**
+     * Opens the virtual host that CONNECT names. Many clients send a server's name there, so an unknown name means the default virtual
+     * host, unless {@code refusesUnknown}.
+     *
+     * @return the connection's queues
+     */
+    public CompletionStage<Queues> choose(String name, boolean refusesUnknown) {
+        if (name.isEmpty() || name.equals(VirtualHost.DEFAULT)) return completedFuture(client.queues());
+        CompletionStage<VirtualHost> opened = QueueName.hostRefusal(name).isPresent()
+                ? failedFuture(Status.NOT_FOUND.asRuntimeException())
+                : client.virtualHost(name, connection);
+        return opened.handleAsync(
+                (found, failure) -> {
+                    host = found;
+                    if (failure == null) return found.queues();
+                    // A cluster whose feature level is too low has no virtual hosts.
+                    boolean isUnknown = CallFailure.of(failure).code() == Status.Code.NOT_FOUND
+                            || BrokerFailure.of(failure).kind() == BrokerFailure.Kind.NOT_IMPLEMENTED;
+                    if (!isUnknown) throw CallFailure.of(failure);
+                    if (!refusesUnknown) return client.queues();
+                    throw new StompException(
+                            Status.Code.NOT_FOUND,
+                            "there is no virtual host " + StompException.quoted(name) + ": create it, or send host:/");
+                },
+                eventLoop);
+    }
+
+    /** The topics behind {@code /topic/} belong to the default virtual host. Any other one uses its own exchanges of those names. */
+    public Destination destination(String text) {
+        Destination parsed = Destination.parse(text);
+        return parsed instanceof Destination.Routed routed
+                        && host != null
+                        && !host.name().equals(VirtualHost.DEFAULT)
+                ? new Destination.InExchange(routed.topic(), routed.key())
+                : parsed;
     }
 
     /** Calls keep their order. */

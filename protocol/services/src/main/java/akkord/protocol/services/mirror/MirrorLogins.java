@@ -1,0 +1,106 @@
+package akkord.protocol.services.mirror;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akkord.protocol.grpc.v1.MirrorSource;
+import akkord.protocol.metadata.MirrorImage;
+import akkord.protocol.security.authentication.ClusterSecret;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Encrypts a mirror's client properties for the journal with AES-GCM, under a key from the cluster's secret. Without a secret the key comes
+ * from the cluster's id, which hides a password from a casual reader and from nobody else. Any thread.
+ */
+public final class MirrorLogins {
+
+    /** The only property of an encrypted source: the nonce and the cipher text, in Base64. */
+    private static final String ENCRYPTED = "akkord.encrypted";
+
+    private static final String PURPOSE = "key of the logins of mirrors";
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BITS = 128;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final List<byte[]> secretKeys;
+
+    public MirrorLogins(Optional<ClusterSecret> secret) {
+        secretKeys = secret.map(known -> known.keys(PURPOSE)).orElse(List.of());
+    }
+
+    /** The source encrypted with the key in use. It is unchanged if it is so already, or cannot be read. */
+    MirrorImage.Source encrypted(MirrorImage.Source source, String clusterId) {
+        if (source.properties().isEmpty()) return source;
+        byte[] key = keys(clusterId).get(0);
+        if (decrypted(source, key).isPresent()) return source;
+        return decrypted(source, clusterId).map(plain -> encrypted(plain, key)).orElse(source);
+    }
+
+    /** Empty if this node has no secret with which the source was encrypted. */
+    Optional<MirrorImage.Source> decrypted(MirrorImage.Source source, String clusterId) {
+        if (!source.properties().containsKey(ENCRYPTED)) return Optional.of(source);
+        return keys(clusterId).stream()
+                .flatMap(key -> decrypted(source, key).stream())
+                .findFirst();
+    }
+
+    private List<byte[]> keys(String clusterId) {
+        List<byte[]> keys = new ArrayList<>(secretKeys);
+        keys.add(Hashing.sha256().hashString(PURPOSE + " " + clusterId, UTF_8).asBytes());
+        return keys;
+    }
+
+    private static MirrorImage.Source encrypted(MirrorImage.Source plain, byte[] key) {
+        byte[] nonce = new byte[NONCE_BYTES];
+        RANDOM.nextBytes(nonce);
+        try {
+            byte[] text = cipher(Cipher.ENCRYPT_MODE, key, nonce, plain.servers())
+                    .doFinal(MirrorSource.newBuilder()
+                            .putAllProperties(plain.properties())
+                            .build()
+                            .toByteArray());
+            return new MirrorImage.Source(
+                    plain.servers(), Map.of(ENCRYPTED, Base64.getEncoder().encodeToString(Bytes.concat(nonce, text))));
+        } catch (GeneralSecurityException missing) {
+            throw new IllegalStateException("every JDK has AES-GCM", missing);
+        }
+    }
+
+    private static Optional<MirrorImage.Source> decrypted(MirrorImage.Source source, byte[] key) {
+        String stored = source.properties().get(ENCRYPTED);
+        if (stored == null) return Optional.empty();
+        byte[] bytes = Base64.getDecoder().decode(stored);
+        try {
+            byte[] text = cipher(Cipher.DECRYPT_MODE, key, bytes, source.servers())
+                    .doFinal(bytes, NONCE_BYTES, bytes.length - NONCE_BYTES);
+            return Optional.of(new MirrorImage.Source(
+                    source.servers(), MirrorSource.parseFrom(text).getPropertiesMap()));
+        } catch (AEADBadTagException | InvalidProtocolBufferException anotherKey) {
+            return Optional.empty();
+        } catch (GeneralSecurityException missing) {
+            throw new IllegalStateException("every JDK has AES-GCM", missing);
+        }
+    }
+
+    /** The servers are authenticated too, so a login is never sent to another address than it was stored for. */
+    private static Cipher cipher(int mode, byte[] key, byte[] beginsWithNonce, String servers)
+            throws GeneralSecurityException {
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(
+                mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BITS, beginsWithNonce, 0, NONCE_BYTES));
+        cipher.updateAAD(servers.getBytes(UTF_8));
+        return cipher;
+    }
+}

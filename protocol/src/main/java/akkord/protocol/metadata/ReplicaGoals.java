@@ -1,0 +1,39 @@
+package akkord.protocol.metadata;
+
+import akkord.protocol.config.TopicSettings;
+import java.util.List;
+
+/** How many replicas durable queues and the topics that Akkord creates for itself should have. */
+public final class ReplicaGoals {
+
+    private ReplicaGoals() {}
+
+    /** The replicas of a new topic that should have {@code wanted}: as many as there are nodes that are not down, if that is fewer. */
+    public static int atCreation(int wanted, MetadataImage image) {
+        long nodes = image.nodes().values().stream()
+                .filter(node -> node.status() != NodeStatus.DOWN)
+                .count();
+        return (int) Math.max(1, Math.min(wanted, nodes));
+    }
+
+    /**
+     * The replicas that the topic's partitions gain as nodes join; 0 if they keep those that they have. Queues and internal topics need no
+     * recorded goal, so those of earlier versions and of restores gain replicas too.
+     *
+     * @param safeFactor {@link akkord.protocol.config.BrokerSettings#safeReplicationFactor}
+     */
+    public static int of(TopicImage topic, int safeFactor) {
+        if (topic.replicasWanted() > 0) return topic.replicasWanted();
+        return InternalTopics.includes(topic) || topic.config().containsKey(TopicSettings.QUEUE_KEY) ? safeFactor : 0;
+    }
+
+    /** The sorted names of the topics that have a partition with one replica; none in a cluster of one node. */
+    public static List<String> unreplicated(MetadataImage image) {
+        if (image.nodes().size() < 2) return List.of();
+        return image.topics().values().stream()
+                .filter(topic -> topic.partitions().stream().anyMatch(partition -> partition.replicationFactor() == 1))
+                .map(TopicImage::name)
+                .sorted()
+                .toList();
+    }
+}
