@@ -48,6 +48,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.AfterAll;
@@ -563,6 +564,100 @@ class MirrorTest {
                         .setMaxBytesPerSecond(0)
                         .build());
         target.awaitCopyOf(source, "slow");
+    }
+
+    @Test
+    void aCopyDeletesOnlyWhatItsSourceHasDeleted() throws Exception {
+        mirror("kept", "a", "b", "c");
+
+        assertThatThrownBy(() -> target.admin
+                        .deleteRecords(Map.of(new TopicPartition("kept", 0), RecordsToDelete.beforeOffset(2)))
+                        .all()
+                        .get())
+                .hasCauseInstanceOf(PolicyViolationException.class);
+
+        assertThat(target.values("kept")).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void verifyAndPromoteNameOlderRecordsThatOnlyTheSourceHas() throws Exception {
+        mirror("older", "a", "b", "c");
+        promote("older");
+        deleteAtSource("older", 2);
+
+        sourceNode
+                .run("mirror", "create", "older", "--from", target.servers, "--topics", "older", "--existing-topics")
+                .succeeded();
+
+        var verified = sourceNode.run("mirror", "verify", "older");
+        verified.refused("1 of 1 partition");
+        assertThat(verified.out()).contains("the offsets from 0 to 1 are only at the source");
+        var promoted = sourceNode.run("mirror", "promote", "older");
+        promoted.refused("missing here");
+        assertThat(promoted.out()).contains("from 0 to 1 of older-0").doesNotContain("Nothing is missing");
+        sourceNode.run("mirror", "delete", "older").succeeded();
+    }
+
+    @Test
+    void aTopicWithTwoUnderscoresIsCopiedIfThePatternNamesIt() throws Exception {
+        source.create("__named", 1, 1, Map.of());
+        source.write("__named", "a");
+
+        client.call(MirrorMethods.CREATE, request("named").setTopics("__named").build());
+
+        target.awaitCopyOf(source, "__named");
+        assertThat(target.values("__named")).containsExactly("a");
+    }
+
+    @Test
+    void theWayBackReplacesDivergedRecordsThatAreInTheStoreAndKeepsAllWhenTheSourceCompacts() throws Exception {
+        source.create(
+                "cold",
+                1,
+                1,
+                Map.of("remote.storage.enable", "true", "segment.bytes", "1048576", "local.retention.bytes", "0"));
+        writeLarge("cold", 25);
+        client.call(MirrorMethods.CREATE, request("cold").build());
+        target.awaitCopyOf(source, "cold");
+        targetNode.run("mirror", "promote", "cold", "--force").succeeded();
+        writeLarge("cold", 30);
+        target.write("cold", "new");
+        Eventually.holds(
+                "lost records to leave the disk", WITHIN, () -> source.offset("cold", OffsetSpec.earliestLocal()) > 30);
+
+        sourceNode
+                .run("mirror", "create", "cold", "--from", target.servers, "--topics", "cold", "--existing-topics")
+                .succeeded();
+        Eventually.holds(
+                "the divergence", WITHIN, () -> sourceNode.timesLogged("from offset 25 on are not the source's") > 0);
+        sourceNode.run("mirror", "resume", "cold", "--discard").succeeded();
+
+        source.awaitCopyOf(target, "cold");
+        assertThat(source.read("cold").equals(target.read("cold"))).isTrue();
+        assertThat(sourceNode.timesLogged("cut back from offset 55 to 0"))
+                .as("the common segments stay")
+                .isZero();
+
+        targetNode
+                .run("topic", "alter", "cold", "--config", "cleanup.policy=compact")
+                .succeeded();
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "cold");
+        Eventually.holds("the copy to keep all records", WITHIN, () -> source.admin
+                .describeConfigs(List.of(topic))
+                .all()
+                .get()
+                .get(topic)
+                .get("retention.ms")
+                .value()
+                .equals("-1"));
+        sourceNode.run("mirror", "delete", "cold", "--delete-topics").succeeded();
+    }
+
+    private void writeLarge(String topic, int count) {
+        try (KafkaProducer<String, String> producer = source.producer(Map.of())) {
+            for (int number = 0; number < count; number++)
+                producer.send(new ProducerRecord<>(topic, "key", number + "x".repeat(100_000)));
+        }
     }
 
     @Test

@@ -95,7 +95,16 @@ final class SeaweedFs implements AutoCloseable {
 
     ObjectStore open(String bucket, String secretKey) throws IOException {
         System.setProperty("aws.disableEc2Metadata", "true");
-        return new StoreSettings("", bucket, "", endpoint(), "us-east-1", ACCESS_KEY, secretKey, Duration.ofSeconds(30))
+        return new StoreSettings(
+                        "",
+                        bucket,
+                        "",
+                        endpoint(),
+                        "us-east-1",
+                        ACCESS_KEY,
+                        secretKey,
+                        Duration.ofSeconds(30),
+                        StoreSettings.BucketOptions.NONE)
                 .open();
     }
 

@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akka.actor.typed.ActorRef;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.core.WrittenAppend;
 import akkord.actors.partition.storage.ReplicaLog;
@@ -16,6 +17,7 @@ import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.AbortCopiedTransactions;
 import akkord.protocol.partition.PartitionCommand.AppendCopied;
+import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.partition.Reply;
 import akkord.protocol.transaction.TransactionMarker;
 import akkord.protocol.transaction.TransactionNumber;
@@ -24,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,14 +109,22 @@ final class CopyWriter {
 
     void truncate(PartitionCommand.TruncateCopied truncate) {
         Refusal why = refusalOfLeader(truncate.leaderEpoch());
-        if (why == null && replica.tier.isEnabled())
-            why = new Refusal(ErrorCode.POLICY_VIOLATION, replica.partition + " is tiered, and cannot be truncated");
+
         if (why != null) {
             Replies.send(truncate.replyTo(), new AppendResult.NotAppended(why));
             return;
         }
+        ReplicaTier.Term term = replica.tier.term();
+        CompletableFuture<Long> inStore = term == null
+                ? CompletableFuture.completedFuture(truncate.offset())
+                : term.discardFrom(truncate.offset());
+        if (!inStore.isDone() || inStore.isCompletedExceptionally()) {
+            repeatAfter(inStore, truncate);
+            return;
+        }
         try {
-            if (truncate.offset() < log.logStartOffset()) log.restartAt(truncate.offset());
+            long keptBelow = inStore.join();
+            if (keptBelow < log.logStartOffset()) log.restartAt(keptBelow);
             else log.truncateTo(truncate.offset());
         } catch (IOException failed) {
             Replies.send(truncate.replyTo(), failed(failed));
@@ -126,6 +137,19 @@ final class CopyWriter {
                 "mirror-discarded",
                 replica.partition + " was cut back from offset " + next + " to " + end + " to follow its source");
         Replies.send(truncate.replyTo(), new AppendResult.Appended(end, -1, log.logStartOffset()));
+    }
+
+    /** The remote segments go first. Otherwise the next leader would continue after them, and bring their records back. */
+    private void repeatAfter(CompletableFuture<Long> discarded, PartitionCommand.TruncateCopied truncate) {
+        ActorRef<PartitionMessage> self = replica.actor.getSelf();
+        discarded.whenComplete((keptBelow, trouble) -> {
+            if (trouble == null) self.tell(truncate);
+            else
+                Replies.send(
+                        truncate.replyTo(),
+                        new AppendResult.NotAppended(new Refusal(
+                                ErrorCode.REQUEST_TIMED_OUT, "its remote segments are not discarded yet: " + trouble)));
+        });
     }
 
     private AppendResult failed(Throwable cause) {

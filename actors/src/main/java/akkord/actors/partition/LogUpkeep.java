@@ -6,8 +6,10 @@ import akkord.actors.partition.storage.StorageRefusals;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LeaderLease;
+import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.DeleteRecords;
 import akkord.protocol.partition.PartitionCommand.DeleteRecordsResult;
 import java.io.IOException;
@@ -63,12 +65,18 @@ final class LogUpkeep {
      */
     void deleteRecords(DeleteRecords delete, TopicSettings settings) {
         long before = delete.beforeOffset() == -1 ? replica.state().highWatermark() : delete.beforeOffset();
-        Refusal why = refuseDelete(before, settings);
+        Refusal why = delete.followsSource() ? null : refusalOfMirror();
+        if (why == null) why = refuseDelete(before, settings);
         ReplicaTier.Term term = replica.tier.term();
         if (why == null && term != null)
             tiers.deleteRecords(term, new DeleteRecords(before, delete.deadlineMillis(), delete.replyTo()));
         else if (why == null) why = deleteBelow(before, delete);
         if (why != null) Replies.send(delete.replyTo(), new DeleteRecordsResult(log.logStartOffset(), why));
+    }
+
+    private @Nullable Refusal refusalOfMirror() {
+        PartitionCommand.Assign assign = replica.assignment.latest();
+        return assign == null ? null : MirroredTopic.refusalOfWrite(replica.partition.topic(), assign.config());
     }
 
     private @Nullable Refusal refuseDelete(long before, TopicSettings settings) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Followers replicate the leader's local log and its local start as for any topic. Only used on the replica's actor.
  */
 final class ReplicaTier {
+
+    private static final long DISCARD_SECONDS_MAX = 30;
 
     private final PartitionContext context;
     private final ActorRef<PartitionMessage> self;
@@ -137,6 +140,8 @@ final class ReplicaTier {
         private final LocalPartition partition;
         private volatile TopicSettings settings;
         private Tiers.@Nullable Session session;
+        private @Nullable CompletableFuture<Long> discarded;
+        private long discardedFrom;
 
         private Term(
                 TopicId topicId, int leaderEpoch, TieredLog log, LocalPartition partition, TopicSettings settings) {
@@ -149,6 +154,18 @@ final class ReplicaTier {
 
         void deleteBelow(long offset) {
             Objects.requireNonNull(session, "the term has not been published").deleteBelow(offset);
+        }
+
+        /** See {@link Tiers.Session#discardFrom}. Returns the same stage for the same offset, unless that has failed. */
+        CompletableFuture<Long> discardFrom(long offset) {
+            if (discarded == null || discarded.isCompletedExceptionally() || discardedFrom != offset) {
+                discardedFrom = offset;
+                discarded = Objects.requireNonNull(session, "the term has not been published")
+                        .discardFrom(offset)
+                        .toCompletableFuture()
+                        .orTimeout(DISCARD_SECONDS_MAX, TimeUnit.SECONDS);
+            }
+            return discarded;
         }
 
         @Override

@@ -83,11 +83,12 @@ final class ClaimCheck {
         if (renews) {
             // A claim that has not reached the store is written again, so a cluster that cannot write never gets ahead.
             StoreClaim latest = standing == Standing.HELD || claim.equals(StoreClaim.NONE) ? renew(claim) : claim;
-            context.store().put(folder + latest.name(), Content.of(new byte[0]));
+            context.store().putShortLived(folder + latest.name(), Content.of(new byte[0]));
             for (StoreClaim one : stored)
                 if (latest.supersedes(one)) context.store().delete(folder + one.name());
         }
         isHeld = renews || standing != Standing.UNCLAIMED;
+        if (isHeld) context.store().expect(folder);
         failure = null;
     }
 

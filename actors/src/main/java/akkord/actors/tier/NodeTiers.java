@@ -30,10 +30,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,8 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
     private final TierCounts counts = new TierCounts();
     private final TierWarnings warnings;
     private final DeletedTiers deleted;
+    private final ProgressReports progress;
+    private final ThreadPoolExecutor restores;
     private final AtomicBoolean isDeleting = new AtomicBoolean();
 
     /** Changed only on the thread of the rules. */
@@ -73,6 +77,8 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
         this.warnings = new TierWarnings(context);
         this.claim = new ClaimCheck(context);
         this.deleted = new DeletedTiers(context, claim);
+        this.progress = new ProgressReports(context, claim, uploads, warnings);
+        this.restores = pool("akkord-restore", settings.restoreThreads());
         this.reads = new RemoteReads(
                 context.store(),
                 context.cacheFolder(),
@@ -83,6 +89,8 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
                 new Downloads());
         repeat(settings.checkInterval().toMillis(), this::check);
         repeat(settings.times().deleteDelayMillis(), this::removeDeletedTopics);
+        if (!settings.sampleInterval().isZero())
+            repeat(settings.sampleInterval().toMillis(), this::sample);
         long claimMillis = Math.min(
                 settings.times().retryMillis(), settings.claimInterval().toMillis());
         claims.scheduleWithFixedDelay(
@@ -97,6 +105,10 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
         } catch (CompletionException unanswered) {
             LOG.debug("the claim to the object store is checked later", unanswered);
         }
+    }
+
+    ProgressReports progress() {
+        return progress;
     }
 
     ClaimCheck claim() {
@@ -153,9 +165,25 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
         PartitionTiering.Start start = new PartitionTiering.Start(
                 context.clock().millis(), leader.partition().view().logEndOffset());
         execute(() -> begin(leader, start));
-        return offset -> execute(() -> {
+        return new Session() {
+            @Override
+            public void deleteBelow(long offset) {
+                withTiering(leader, tiering -> tiering.on(new TierEvent.DeleteBelow(offset)));
+            }
+
+            @Override
+            public CompletionStage<Long> discardFrom(long offset) {
+                CompletableFuture<Long> keptBelow = new CompletableFuture<>();
+                withTiering(leader, tiering -> tiering.discardFrom(offset, keptBelow));
+                return keptBelow;
+            }
+        };
+    }
+
+    private void withTiering(Leader leader, Consumer<PartitionTiering> task) {
+        execute(() -> {
             PartitionTiering tiering = led.get(leader);
-            if (tiering != null) tiering.on(new TierEvent.DeleteBelow(offset));
+            if (tiering != null) task.accept(tiering);
         });
     }
 
@@ -204,6 +232,23 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
             stalledBytes += leader.log().tiers().lagBytes();
         }
         if (stalled > 0) warnings.stalled(stalled, stalledBytes);
+        progress.reportIfDue(led.values(), now);
+    }
+
+    /** Each remote segment of the partitions led here is equally likely. Readers come first. */
+    private void sample() {
+        long count =
+                led.values().stream().mapToLong(one -> one.segments().size()).sum();
+        if (count == 0 || !downloads.getQueue().isEmpty()) return;
+        long index = ThreadLocalRandom.current().nextLong(count);
+        for (PartitionTiering tiering : led.values()) {
+            if (index < tiering.segments().size()) {
+                RemoteSegment segment = tiering.segments().get((int) index);
+                downloads.execute(() -> tiering.sample(segment));
+                return;
+            }
+            index -= tiering.segments().size();
+        }
     }
 
     /** Only the controller's node does it, on an upload thread. */
@@ -261,7 +306,7 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
     }
 
     public StoredTopics storedTopics() {
-        return new TopicRestores(context, uploads);
+        return new TopicRestores(context, restores, threads("akkord-restore-call"));
     }
 
     void upload(Runnable task) {
@@ -318,6 +363,7 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
         uploads.getQueue().clear();
         uploads.shutdown();
         downloads.shutdown();
+        restores.shutdown();
         reads.close();
     }
 }

@@ -4,7 +4,11 @@ import akkord.persistence.tier.Manifest;
 import akkord.persistence.tier.PartitionObjects;
 import akkord.persistence.tier.RemoteLog;
 import akkord.persistence.tier.TierKey;
+import akkord.persistence.tier.UploadProgress;
+import akkord.persistence.tier.WaitingTransactions;
+import akkord.persistence.tier.core.Catalog;
 import akkord.persistence.tier.core.RemoteSegment;
+import akkord.persistence.tier.core.SegmentList;
 import akkord.persistence.tier.core.TierCore;
 import akkord.persistence.tier.core.TierEffect;
 import akkord.persistence.tier.core.TierEvent;
@@ -19,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,12 +40,16 @@ final class PartitionTiering {
     private final PartitionObjects objects;
     private final TierCore core;
     private final Start start;
+    private final WaitingTransactions waiting = new WaitingTransactions();
     /** Up to when earlier leaders knew the store to be complete; -1 until it is read. Only the store's tasks use it. */
     private volatile long inheritedMillis = -1;
 
     private boolean journalFails;
     private Map<String, String> topicConfig = Map.of();
     private int topicPartitions;
+
+    /** Runs once the journal has no change pending. */
+    private @Nullable Consumer<Catalog> whenSettled;
 
     /** Since when closed segments have waited without any upload succeeding; -1 while none waits. */
     private long stalledSinceMillis = -1;
@@ -71,6 +81,8 @@ final class PartitionTiering {
 
     void on(TierEvent event) {
         if (event instanceof TierEvent.Uploaded) stalledSinceMillis = -1;
+        if (event instanceof TierEvent.Changed || event instanceof TierEvent.Attached)
+            node.progress().reportSoon();
         core.on(event, context.clock().millis());
         advance();
     }
@@ -85,6 +97,44 @@ final class PartitionTiering {
                 context.clock().millis());
         // A former leader's log may have been truncated while the core read it.
         if (!leader.log().isClosed()) effects.forEach(this::run);
+        Catalog settled = core.settledCatalog();
+        Consumer<Catalog> task = whenSettled;
+        if (settled == null || task == null) return;
+        whenSettled = null;
+        task.accept(settled);
+    }
+
+    /** See {@link Tiers.Session#discardFrom}. */
+    void discardFrom(long offset, CompletableFuture<Long> keptBelow) {
+        whenSettled = catalog -> node.upload(() -> {
+            try {
+                long below = objects.validBelow(catalog, offset);
+                node.execute(() -> {
+                    whenSettled = cut -> keptBelow.complete(below);
+                    on(new TierEvent.DiscardFrom(below));
+                });
+            } catch (IOException failed) {
+                keptBelow.completeExceptionally(failed);
+            }
+        });
+        advance();
+    }
+
+    /** The remote segments; none while the catalog is changing. */
+    SegmentList segments() {
+        Catalog catalog = core.settledCatalog();
+        return catalog == null ? SegmentList.EMPTY : catalog.segments();
+    }
+
+    /** Verifies a part of the segment, and reports damage as a failed read. Any thread; blocks. */
+    void sample(RemoteSegment segment) {
+        try {
+            objects.sample(segment);
+        } catch (IOException failed) {
+            // Retention may have deleted the segment meanwhile.
+            if (!leader.log().isClosed() && segment.endOffset() > leader.log().logStartOffset())
+                node.failed(TierCounts.Operation.FETCH, key, failed);
+        }
     }
 
     private void reportChanges(TopicImage topic) {
@@ -187,7 +237,13 @@ final class PartitionTiering {
     private TierEvent tidy(TierEffect.Tidy tidy) throws IOException {
         TopicImage topic = context.metadata().image().topic(key.topic()).orElse(null);
         if (topic == null) return new TierEvent.StoreFailed();
-        objects.writeManifest(tidy.catalog(), Manifest.of(topic, tidy.catalog(), completeUntilMillis(tidy)));
+        objects.writeManifest(
+                tidy.catalog(),
+                Manifest.of(
+                        topic,
+                        tidy.catalog(),
+                        topic.mirror() == null ? completeUntilMillis(tidy) : lastUploadedMillis(tidy.catalog()),
+                        context.brokerSettings().now()));
         if (tidy.sweeps()) {
             int deleted = objects.sweep(tidy.catalog(), tidy.delayedIds());
             node.counts().succeeded(TierCounts.Operation.DELETE, key.topic(), deleted, 0);
@@ -207,5 +263,43 @@ final class PartitionTiering {
         if (inheritedMillis < 0)
             inheritedMillis = Math.min(start.millis(), objects.completeUntilMillis(tidy.catalog()));
         return Math.max(inheritedMillis, tidy.completeUntilMillis());
+    }
+
+    /** A mirror appends records long after they were written, so only their own times say how far the store reaches. */
+    private static long lastUploadedMillis(Catalog catalog) {
+        if (catalog.segments().isEmpty()) return 0;
+        RemoteSegment last = catalog.segments().last();
+        return Math.max(0, Math.min(last.maxTimestamp(), last.latestMillis()));
+    }
+
+    /** Null while the catalog is changing. */
+    @Nullable
+    Catalog catalog() {
+        return core.settledCatalog();
+    }
+
+    /** What waits for its upload, beyond that catalog; null if that is unknown. One thread at a time; blocks. */
+    UploadProgress.@Nullable Partition progress(Catalog catalog) {
+        boolean isCopy = context.metadata()
+                .image()
+                .topic(key.topic())
+                .map(TopicImage::isReadOnly)
+                .orElse(true);
+        long seenMillis =
+                isCopy ? leader.log().copiedUntilMillis() : context.clock().millis();
+        PartitionView view = leader.partition().view();
+        if (view.log() != leader.log() || !leader.partition().lease().confirms(view)) return null;
+        try {
+            long from = Math.max(catalog.endOffset(), view.localStartOffset());
+            Map<Long, UploadProgress.Waiting> transactions =
+                    waiting.in(leader.log().local(), from, view.logEndOffset());
+            return transactions == null || leader.log().isClosed()
+                    ? null
+                    : new UploadProgress.Partition(
+                            catalog.version(), seenMillis, from >= view.logEndOffset(), transactions);
+        } catch (IOException changed) {
+            LOG.debug("{}: the records that wait for their upload are reported later", partition(), changed);
+            return null;
+        }
     }
 }

@@ -16,7 +16,15 @@ public interface Tiers {
     Tiers NONE = new Tiers() {
         @Override
         public Session lead(Leader leader) {
-            return offset -> {};
+            return new Session() {
+                @Override
+                public void deleteBelow(long offset) {}
+
+                @Override
+                public CompletionStage<Long> discardFrom(long offset) {
+                    return CompletableFuture.completedFuture(offset);
+                }
+            };
         }
 
         @Override
@@ -39,6 +47,12 @@ public interface Tiers {
 
         /** Moves the log start offset in the journal. The new catalog arrives at {@link Leader#publish}. */
         void deleteBelow(long offset);
+
+        /**
+         * Drops the remote segments that a cut of the log at {@code offset} makes invalid, and ends the uploads of this leader epoch.
+         * Returns the offset below which the store keeps the records. May never complete.
+         */
+        CompletionStage<Long> discardFrom(long offset);
     }
 
     /** A replica during one of its leader epochs. Its methods send messages to the replica's actor, or read published state. */

@@ -5,6 +5,7 @@ import akkord.persistence.tier.StoreRestore;
 import akkord.persistence.tier.TierKey;
 import akkord.persistence.tier.core.Catalog;
 import akkord.persistence.tier.core.CatalogChange;
+import akkord.persistence.tier.core.RemoteSegment;
 import akkord.persistence.tier.core.SegmentList;
 import akkord.protocol.backup.StoredTopics;
 import akkord.protocol.domain.ErrorCode;
@@ -12,30 +13,56 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Restores partitions from the store into this cluster, on the upload threads. Any node can restore any partition. */
+/** Restores partitions from the store into this cluster. Any node can restore any partition. */
 final class TopicRestores implements StoredTopics {
+
+    private static final int CALLS_MAX = 32;
 
     private final TierContext context;
     private final Executor threads;
     private final StoreRestore source;
 
-    TopicRestores(TierContext context, Executor threads) {
+    /** The copies that run, or whose result has not been fetched. */
+    private final Map<TierKey, Job> jobs = new HashMap<>();
+
+    private record Job(Order order, CompletableFuture<Restored> result, LongAdder offsets, LongAdder bytes) {}
+
+    /** @param requests for the requests to the store */
+    TopicRestores(TierContext context, ExecutorService requests, ThreadFactory callThreads) {
         this.context = context;
-        this.threads = threads;
-        this.source = new StoreRestore(context.store());
+        this.threads = new ThreadPoolExecutor(
+                0, CALLS_MAX, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), callThreads, (task, pool) -> {
+                    throw busy("this node restores " + CALLS_MAX + " partitions already");
+                });
+        this.source = new StoreRestore(context.store(), requests);
+    }
+
+    private static RefusedException busy(String why) {
+        return new RefusedException(ErrorCode.REQUEST_TIMED_OUT, why + "; try again");
     }
 
     private interface Work<T> {
         T run() throws IOException;
     }
 
-    private <T> CompletionStage<T> run(Work<T> work) {
+    private <T> CompletableFuture<T> run(Work<T> work) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -61,39 +88,77 @@ final class TopicRestores implements StoredTopics {
     }
 
     @Override
-    public CompletionStage<Cut> cut(List<String> folders) {
-        return run(() -> source.cut(folders));
+    public CompletionStage<Survey> survey(List<String> folders) {
+        return run(() -> source.survey(folders));
+    }
+
+    @Override
+    public CompletionStage<Restored> restore(Order order, @Nullable Duration answerWithin) {
+        TierKey key = target(order.topic(), order.partition());
+        Job job = job(key, order);
+        CompletableFuture<Boolean> ended = job.result().handle((result, failure) -> true);
+        if (answerWithin != null) ended.completeOnTimeout(false, answerWithin.toMillis(), TimeUnit.MILLISECONDS);
+        return ended.thenCompose(hasEnded -> {
+            if (!hasEnded)
+                return CompletableFuture.completedFuture(
+                        new Restored(true, 0, job.offsets().sum(), job.bytes().sum(), 0, List.of(), true));
+            synchronized (this) {
+                jobs.remove(key, job);
+            }
+            return job.result();
+        });
+    }
+
+    private synchronized Job job(TierKey key, Order order) {
+        Job known = jobs.get(key);
+        if (known != null && known.order().equals(order)) return known;
+        if (known != null && !known.result().isDone())
+            throw busy("an earlier restore of this partition is still running");
+        jobs.entrySet()
+                .removeIf(one ->
+                        context.metadata().image().topic(one.getKey().topic()).isEmpty());
+        LongAdder offsets = new LongAdder();
+        LongAdder bytes = new LongAdder();
+        Job job = new Job(
+                order,
+                run(() -> fill(key, order, segment -> {
+                    offsets.add(segment.endOffset() - segment.baseOffset());
+                    bytes.add(segment.bytes());
+                })),
+                offsets,
+                bytes);
+        jobs.put(key, job);
+        return job;
     }
 
     /** Fills the catalog of the topic's next generation, which no leader uses yet. A repeated call replaces its contents. */
-    @Override
-    public CompletionStage<Restored> restore(String folder, String name, int partition, Cut cut) {
-        return run(() -> {
-            TierKey key = target(name, partition);
-            Catalog catalog = context.catalogs()
-                    .attach(key.catalogId(), 0)
-                    .toCompletableFuture()
-                    .join();
-            StoreRestore.Copy copy = source.copy(folder, key, catalog.version(), cut);
-            if (!key.equals(target(name, partition)))
-                throw new RefusedException(
-                        ErrorCode.INVALID_REQUEST, "topic " + name + " was changed during its restore");
-            SegmentList segments = copy.segments();
-            long version = change(key, catalog.version(), new CatalogChange(copy.startOffset(), 0, SegmentList.EMPTY));
-            for (int from = 0; from < segments.size(); from += CatalogKeeper.PAGE_SEGMENTS)
-                version = change(
-                        key,
-                        version,
-                        new CatalogChange(
-                                copy.startOffset(),
-                                Long.MAX_VALUE,
-                                segments.slice(from, Math.min(segments.size(), from + CatalogKeeper.PAGE_SEGMENTS))));
-            return new Restored(
-                    copy.startOffset(),
-                    segments.isEmpty() ? copy.startOffset() : segments.last().endOffset(),
-                    segments.bytes(),
-                    copy.abortedTransactions());
-        });
+    private Restored fill(TierKey key, Order order, Consumer<RemoteSegment> progress) throws IOException {
+        StoreRestore.Copy copy = source.copy(order, key, progress);
+        if (!key.equals(target(order.topic(), order.partition())))
+            throw new RefusedException(
+                    ErrorCode.INVALID_REQUEST, "topic " + order.topic() + " was changed during its restore");
+        Catalog catalog = context.catalogs()
+                .attach(key.catalogId(), 0)
+                .toCompletableFuture()
+                .join();
+        SegmentList segments = copy.segments();
+        long version = change(key, catalog.version(), new CatalogChange(copy.startOffset(), 0, SegmentList.EMPTY));
+        for (int from = 0; from < segments.size(); from += CatalogKeeper.PAGE_SEGMENTS)
+            version = change(
+                    key,
+                    version,
+                    new CatalogChange(
+                            copy.startOffset(),
+                            Long.MAX_VALUE,
+                            segments.slice(from, Math.min(segments.size(), from + CatalogKeeper.PAGE_SEGMENTS))));
+        return new Restored(
+                false,
+                copy.startOffset(),
+                segments.isEmpty() ? copy.startOffset() : segments.last().endOffset(),
+                segments.bytes(),
+                copy.abortedTransactions(),
+                copy.lost(),
+                copy.hasManifest());
     }
 
     private long change(TierKey key, long version, CatalogChange change) {

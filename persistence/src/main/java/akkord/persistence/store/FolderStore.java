@@ -37,6 +37,7 @@ public final class FolderStore implements ObjectStore {
 
     private final Path root;
     private final String prefix;
+    private volatile @Nullable Path expected;
 
     public FolderStore(Path root, String prefix) {
         this.root = root.toAbsolutePath().normalize();
@@ -53,8 +54,11 @@ public final class FolderStore implements ObjectStore {
                     StoreException.Kind.MISCONFIGURED,
                     "the folder " + root + " (akkord.store.folder) does not exist",
                     null);
+        checkMounted();
         try {
-            return access.run(root.resolve(prefix + key));
+            T result = access.run(root.resolve(prefix + key));
+            checkMounted();
+            return result;
         } catch (StoreException named) {
             throw named;
         } catch (IOException | UncheckedIOException failed) {
@@ -63,6 +67,21 @@ public final class FolderStore implements ObjectStore {
                     : StoreException.Kind.UNAVAILABLE;
             throw new StoreException(kind, "cannot " + what + " " + nameOf(key) + ": " + failed, failed);
         }
+    }
+
+    @Override
+    public void expect(String folder) {
+        expected = root.resolve(prefix + folder);
+    }
+
+    private void checkMounted() throws StoreException {
+        Path folder = expected;
+        if (folder != null && !Files.isDirectory(folder))
+            throw new StoreException(
+                    StoreException.Kind.UNAVAILABLE,
+                    "the folder " + root + " (akkord.store.folder) has lost " + folder
+                            + ": is its file system mounted?",
+                    null);
     }
 
     @Override

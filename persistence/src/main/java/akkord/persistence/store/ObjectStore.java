@@ -12,6 +12,17 @@ public interface ObjectStore extends AutoCloseable {
     /** Returns when the object is durable and the store has compared it with the content's checksum. */
     void put(String key, Content content) throws IOException;
 
+    /** As {@link #put}, for an object that is soon replaced or deleted. A versioned bucket then keeps nothing of it. */
+    default void putShortLived(String key, Content content) throws IOException {
+        put(key, content);
+    }
+
+    /**
+     * Declares that {@code folder} has objects from now on. A store whose contents can vanish without an error, such as a file system
+     * that is unmounted, then fails every request while the folder is missing.
+     */
+    default void expect(String folder) {}
+
     /** Up to {@code length} bytes from {@code position} on; fewer if the object ends before. */
     byte[] get(String key, long position, int length) throws IOException;
 

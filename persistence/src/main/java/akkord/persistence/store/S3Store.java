@@ -1,5 +1,6 @@
 package akkord.persistence.store;
 
+import com.google.common.cache.CacheBuilder;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,6 +12,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
@@ -27,17 +29,26 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * Objects in an S3 bucket. An object is written by one request with Content-MD5, so the store verifies it and no multipart upload
- * can be left over. Only sockets have timeouts: the SDK's own interrupt the thread, which would close the log file that it reads.
+ * can be left over. {@link WatchedConnections} bounds the requests: the SDK's own timeouts interrupt the thread, which would close the log file that it reads.
  */
 final class S3Store implements ObjectStore {
 
     private static final String TRUST_STORE = "javax.net.ssl.trustStore";
     private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final int VERSIONS_MAX = 100;
+
+    /** The socket's own timeout comes first, because its error says more. */
+    private static final int TIMEOUTS = 2;
+
+    /** The store sends only blanks while it copies an object. */
+    private static final int TIMEOUTS_OF_COPY = 60;
+
     private static final Set<Integer> MISCONFIGURED = Set.of(301, 400, 401, 403, 404);
     /** Error codes with status 400 that are no fault of the settings. */
     private static final Set<String> TRANSIENT = Set.of("RequestTimeout", "BadDigest", "IncompleteBody");
@@ -47,7 +58,18 @@ final class S3Store implements ObjectStore {
     private final String prefix;
     private final boolean signsContent;
 
-    private S3Store(S3Client client, StoreSettings settings) {
+    private final WatchedConnections connections;
+    private final StoreSettings.BucketOptions options;
+
+    /** The versions of the short-lived objects that this node has written to a versioned bucket, by key. */
+    private final Map<String, String> versions = CacheBuilder.newBuilder()
+            .maximumSize(VERSIONS_MAX)
+            .<String, String>build()
+            .asMap();
+
+    private S3Store(S3Client client, WatchedConnections connections, StoreSettings settings) {
+        this.connections = connections;
+        this.options = settings.options();
         this.client = client;
         this.bucket = settings.bucket();
         this.prefix = settings.prefix();
@@ -58,10 +80,9 @@ final class S3Store implements ObjectStore {
         // Nodes start without the JDK's certificate authorities to save time. The SDK needs them, also to get
         // credentials.
         if ("NONE".equals(System.getProperty(TRUST_STORE))) System.clearProperty(TRUST_STORE);
+        WatchedConnections connections = new WatchedConnections(settings.timeout());
         S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .connectionTimeout(settings.timeout())
-                        .socketTimeout(settings.timeout()))
+                .httpClient(UrlConnectionHttpClient.create(connections))
                 // Many stores refuse the SDK's newer checksums and its chunked encoding.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -72,11 +93,12 @@ final class S3Store implements ObjectStore {
         try {
             if (!settings.endpoint().isEmpty())
                 builder.endpointOverride(URI.create(settings.endpoint()))
-                        .forcePathStyle(true)
+                        .forcePathStyle(!settings.options().virtualHosted())
                         .region(Region.US_EAST_1);
             if (!settings.region().isEmpty()) builder.region(Region.of(settings.region()));
-            return new S3Store(builder.build(), settings);
+            return new S3Store(builder.build(), connections, settings);
         } catch (SdkException | IllegalArgumentException unusable) {
+            connections.close();
             throw new StoreException(
                     StoreException.Kind.MISCONFIGURED,
                     "check akkord.store.region and akkord.store.endpoint: " + unusable.getMessage(),
@@ -85,13 +107,17 @@ final class S3Store implements ObjectStore {
     }
 
     private interface Request<T> {
-        T send() throws IOException;
+        T send(WatchedConnections.Request watch) throws IOException;
     }
 
     private <T> T send(String what, String key, Request<T> request) throws StoreException {
+        return send(what, key, TIMEOUTS, request);
+    }
+
+    private <T> T send(String what, String key, int timeouts, Request<T> request) throws StoreException {
         String failed = "cannot " + what + " " + nameOf(key) + ": ";
-        try {
-            return request.send();
+        try (WatchedConnections.Request watch = connections.begin(timeouts)) {
+            return request.send(watch);
         } catch (S3Exception refused) {
             String code = refused.awsErrorDetails() == null
                     ? ""
@@ -117,18 +143,44 @@ final class S3Store implements ObjectStore {
 
     @Override
     public void put(String key, Content content) throws IOException {
-        String md5 = send("write", key, () -> md5(content));
+        write(key, content);
+    }
+
+    @Override
+    public void putShortLived(String key, Content content) throws IOException {
+        String version = write(key, content).versionId();
+        String replaced = version == null || version.equals("null") ? null : versions.put(key, version);
+        if (replaced != null) deleteVersion(key, replaced);
+    }
+
+    private PutObjectResponse write(String key, Content content) throws IOException {
+        String md5 = send("write", key, watch -> md5(content));
         // Without TLS the SDK reads the content once for its signature before it sends it.
         AtomicBoolean isSigning = new AtomicBoolean(signsContent);
-        RequestBody body = RequestBody.fromContentProvider(
-                () -> isSigning.getAndSet(false) ? content.openUnlimited() : content.open(),
-                content.length(),
-                "application/octet-stream");
-        send(
+        return send(
                 "write",
                 key,
-                () -> client.putObject(
-                        put -> put.bucket(bucket).key(prefix + key).contentMD5(md5), body));
+                watch -> client.putObject(
+                        put -> put.bucket(bucket)
+                                .key(prefix + key)
+                                .contentMD5(md5)
+                                .serverSideEncryption(orNull(options.encryption()))
+                                .ssekmsKeyId(orNull(options.kmsKeyId()))
+                                .storageClass(storageClass(key)),
+                        RequestBody.fromContentProvider(
+                                () -> watch.sending(
+                                        isSigning.getAndSet(false) ? content.openUnlimited() : content.open()),
+                                content.length(),
+                                "application/octet-stream")));
+    }
+
+    /** The other objects are small or short-lived, for which the colder classes charge more. */
+    private @Nullable String storageClass(String key) {
+        return key.endsWith(".log") ? orNull(options.storageClass()) : null;
+    }
+
+    private static @Nullable String orNull(String setting) {
+        return setting.isEmpty() ? null : setting;
     }
 
     private static String md5(Content content) throws IOException {
@@ -147,13 +199,13 @@ final class S3Store implements ObjectStore {
     @Override
     public byte[] get(String key, long position, int length) throws IOException {
         String range = "bytes=" + position + "-" + (position + length - 1);
-        return send("read", key, () -> {
+        return send("read", key, watch -> {
             try (var in =
                     client.getObject(get -> get.bucket(bucket).key(prefix + key).range(range))) {
                 Long available = in.response().contentLength();
-                if (available == null) return in.readNBytes(length);
+                if (available == null) return watch.receiving(in).readNBytes(length);
                 byte[] bytes = new byte[(int) Math.min(length, available)];
-                if (in.readNBytes(bytes, 0, bytes.length) < bytes.length)
+                if (watch.receiving(in).readNBytes(bytes, 0, bytes.length) < bytes.length)
                     throw new EOFException("the response ended early");
                 return bytes;
             } catch (S3Exception refused) {
@@ -168,18 +220,39 @@ final class S3Store implements ObjectStore {
         send(
                 "copy",
                 fromKey,
-                () -> client.copyObject(copy -> copy.sourceBucket(bucket)
+                TIMEOUTS_OF_COPY,
+                watch -> client.copyObject(copy -> copy.sourceBucket(bucket)
                         .sourceKey(prefix + fromKey)
                         .destinationBucket(bucket)
-                        .destinationKey(prefix + toKey)));
+                        .destinationKey(prefix + toKey)
+                        .serverSideEncryption(orNull(options.encryption()))
+                        .ssekmsKeyId(orNull(options.kmsKeyId()))
+                        .storageClass(storageClass(toKey))));
     }
 
     @Override
     public void delete(String key) throws IOException {
+        String version = versions.remove(key);
+        if (version != null && deleteVersion(key, version)) return;
         send(
                 "delete",
                 key,
-                () -> client.deleteObject(delete -> delete.bucket(bucket).key(prefix + key)));
+                watch -> client.deleteObject(delete -> delete.bucket(bucket).key(prefix + key)));
+    }
+
+    /** Leaves no delete marker. Returns false if the bucket's policy or a lock forbids it. */
+    private boolean deleteVersion(String key, String version) throws IOException {
+        try {
+            send(
+                    "delete",
+                    key,
+                    watch -> client.deleteObject(
+                            delete -> delete.bucket(bucket).key(prefix + key).versionId(version)));
+            return true;
+        } catch (StoreException refused) {
+            if (refused.kind() == StoreException.Kind.UNAVAILABLE) throw refused;
+            return false;
+        }
     }
 
     @Override
@@ -212,7 +285,7 @@ final class S3Store implements ObjectStore {
         return send(
                 "list",
                 folder,
-                () -> client.listObjectsV2(list -> list.bucket(bucket)
+                watch -> client.listObjectsV2(list -> list.bucket(bucket)
                         .prefix(prefix + folder)
                         .delimiter(delimiter)
                         .continuationToken(token)));
@@ -230,5 +303,6 @@ final class S3Store implements ObjectStore {
     @Override
     public void close() {
         client.close();
+        connections.close();
     }
 }

@@ -16,7 +16,7 @@ public final class StoreCheck {
         String folder = "check-" + UUID.randomUUID() + "/";
         String key = folder + "check";
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        store.put(key, Content.of(bytes));
+        store.putShortLived(key, Content.of(bytes));
         byte[] read = store.get(key, 1, bytes.length - 1);
         List<String> listed = new ArrayList<>();
         store.list(folder, listed::add);

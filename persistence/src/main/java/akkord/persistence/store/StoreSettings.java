@@ -3,6 +3,7 @@ package akkord.persistence.store;
 import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 
 /** Where the object store is: a part of the block {@code akkord.store}, explained in {@code reference.conf}. Empty texts are unset. */
 public record StoreSettings(
@@ -13,7 +14,31 @@ public record StoreSettings(
         String region,
         String accessKeyId,
         String secretAccessKey,
-        Duration timeout) {
+        Duration timeout,
+        BucketOptions options) {
+
+    /**
+     * How objects are addressed and kept in a bucket.
+     *
+     * @param encryption the value of the header {@code x-amz-server-side-encryption}
+     * @param storageClass for the objects that hold records
+     */
+    public record BucketOptions(boolean virtualHosted, String encryption, String kmsKeyId, String storageClass) {
+
+        public static final BucketOptions NONE = new BucketOptions(false, "", "", "");
+
+        public BucketOptions {
+            if (!Set.of("", "AES256", "aws:kms", "aws:kms:dsse").contains(encryption))
+                throw new IllegalArgumentException("akkord.store.server-side-encryption is \"" + encryption
+                        + "\", expected AES256, aws:kms or aws:kms:dsse");
+            if (!kmsKeyId.isEmpty() && !encryption.startsWith("aws:kms"))
+                throw new IllegalArgumentException(
+                        "akkord.store.kms-key-id needs akkord.store.server-side-encryption = \"aws:kms\"");
+            if (Set.of("GLACIER", "DEEP_ARCHIVE").contains(storageClass))
+                throw new IllegalArgumentException("akkord.store.storage-class is " + storageClass
+                        + ", whose objects cannot be read at once: choose another, such as GLACIER_IR");
+        }
+    }
 
     /**
      * @param config the whole configuration of the node
@@ -29,7 +54,12 @@ public record StoreSettings(
                 store.getString("region"),
                 store.getString("access-key-id"),
                 store.getString("secret-access-key"),
-                store.getDuration("timeout"));
+                store.getDuration("timeout"),
+                new BucketOptions(
+                        store.getBoolean("virtual-hosted"),
+                        store.getString("server-side-encryption"),
+                        store.getString("kms-key-id"),
+                        store.getString("storage-class")));
     }
 
     public StoreSettings {

@@ -1,19 +1,26 @@
 package akkord.persistence.tier;
 
+import akkord.protocol.batch.CopiedBatches;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.transaction.TransactionNumber;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A committed transaction with records or its marker in a remote segment. A restore compares these across partitions.
  *
- * @param number the transaction's {@link akkord.protocol.transaction.TransactionNumber}, the same in all its partitions
+ * @param number the transaction's {@link akkord.protocol.transaction.TransactionNumber}
  * @param markerMillis when its marker was appended to this partition
  */
 record Commit(long producerId, int number, long firstOffset, long markerOffset, long markerMillis) {
 
     static final int BYTES = 4 * Long.BYTES + Integer.BYTES;
+
+    /** Whether the number is the same in all partitions of the transaction. A mirror numbers the markers of each partition by itself. */
+    boolean hasSharedNumber() {
+        return number != TransactionNumber.NONE && !CopiedBatches.isCopied(producerId);
+    }
 
     /** Null unless the batch is the commit marker of a transaction that has records in its partition. */
     static @Nullable Commit of(ByteBuffer batches, int at) {

@@ -13,6 +13,7 @@ import akkord.persistence.tier.core.TierEffect;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
@@ -55,6 +56,14 @@ public record PartitionObjects(ObjectStore store, TierKey key, TierSettings sett
         }
     }
 
+    /** Verifies the segment's index, and one of its chunks at random. */
+    public void sample(RemoteSegment segment) throws IOException {
+        List<SegmentIndex.Chunk> chunks =
+                SegmentIndex.fetch(store, key, segment).chunks();
+        SegmentIndex.fetch(
+                store, key, segment, chunks.get(ThreadLocalRandom.current().nextInt(chunks.size())));
+    }
+
     /** One lost object must not stop all later uploads. */
     private ProducerSnapshot producersOrNone(RemoteSegment segment) throws IOException {
         try {
@@ -64,6 +73,20 @@ public record PartitionObjects(ObjectStore store, TierKey key, TierSettings sett
             LogFiles.LOG.warn("the next upload has no state of earlier producers: {}", failed.getMessage());
             return ProducerSnapshot.EMPTY;
         }
+    }
+
+    /**
+     * The highest end of a segment up to which the store stays valid when the log is cut at {@code offset}. An index has the outcome
+     * of each transaction in its segment, so a segment also goes if such a marker does.
+     */
+    public long validBelow(Catalog catalog, long offset) throws IOException {
+        for (int i = catalog.segments().indexOf(offset) - 1; i >= 0; i--) {
+            RemoteSegment segment = catalog.segments().get(i);
+            if (SegmentIndex.fetch(store, key, segment).aborted().stream().allMatch(one -> one.lastOffset() < offset)
+                    && SegmentTrailer.fetch(store, key, segment).commits().stream()
+                            .allMatch(one -> one.markerOffset() < offset)) return segment.endOffset();
+        }
+        return Math.min(offset, catalog.startOffset());
     }
 
     /** The state of the idempotent producers at the segment's end. */

@@ -6,6 +6,7 @@ import akkord.persistence.tier.core.RemoteSegment;
 import akkord.persistence.tier.core.SegmentList;
 import akkord.protocol.partition.AbortedTransaction;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +33,17 @@ record SegmentIndex(@Nullable RemoteSegment previous, List<Chunk> chunks, List<A
      *
      * @param crc the CRC32C of all their bytes. Unlike the batches' own checksums it covers offsets and leader epochs
      */
-    record Chunk(long baseOffset, long endOffset, long maxTimestamp, int position, int bytes, int crc) {}
+    record Chunk(long baseOffset, long endOffset, long maxTimestamp, int position, int bytes, int crc) {
+
+        /** Stands for offsets whose batches a restore cannot read. */
+        static Chunk lost(long baseOffset, long endOffset) {
+            return new Chunk(baseOffset, endOffset, -1, 0, 0, 0);
+        }
+
+        boolean isLost() {
+            return bytes == 0;
+        }
+    }
 
     int bytes() {
         return HEAD_BYTES + chunks.size() * CHUNK_BYTES + aborted.size() * ABORTED_BYTES + Integer.BYTES;
@@ -79,6 +90,23 @@ record SegmentIndex(@Nullable RemoteSegment previous, List<Chunk> chunks, List<A
             throw StoreException.damaged(name, "it is no index that this version can read");
         if (in.getLong() != segment.baseOffset() || in.getLong() != segment.id())
             throw StoreException.damaged(name, "it belongs to another segment");
+        return decode(in);
+    }
+
+    /** The index at the start of a whole object whose segment is not known; null if it is damaged. */
+    static @Nullable SegmentIndex decode(byte[] object, long baseOffset, long id) {
+        ByteBuffer in = ByteBuffer.wrap(object);
+        try {
+            if (in.getInt() != MAGIC || in.getShort() != VERSION || in.getLong() != baseOffset || in.getLong() != id)
+                return null;
+            SegmentIndex index = decode(in);
+            return crc(object, in.position()) == in.getInt() && !index.chunks().isEmpty() ? index : null;
+        } catch (BufferUnderflowException truncated) {
+            return null;
+        }
+    }
+
+    private static SegmentIndex decode(ByteBuffer in) {
         boolean hasPrevious = in.get() == 1;
         long[] previous = new long[SegmentList.FIELDS];
         Arrays.setAll(previous, field -> in.getLong());

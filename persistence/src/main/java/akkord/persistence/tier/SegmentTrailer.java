@@ -19,7 +19,7 @@ record SegmentTrailer(ProducerSnapshot producers, List<Commit> commits) {
     static final SegmentTrailer EMPTY = new SegmentTrailer(ProducerSnapshot.EMPTY, List.of());
 
     /** Far above the size for {@code akkord.log.producers-max} producers and the most transactions of a segment. */
-    private static final int BYTES_MAX = 32 << 20;
+    static final int BYTES_MAX = 32 << 20;
 
     byte[] encode(RemoteSegment segment) {
         ByteBuffer state = producers.encode(segment.endOffset());
@@ -35,15 +35,21 @@ record SegmentTrailer(ProducerSnapshot producers, List<Commit> commits) {
     }
 
     static SegmentTrailer fetch(ObjectStore store, TierKey key, RemoteSegment segment) throws IOException {
-        String name = store.nameOf(key.index(segment));
-        byte[] bytes = store.get(key.index(segment), segment.indexBytes(), BYTES_MAX);
+        return decode(
+                store.get(key.index(segment), segment.indexBytes(), BYTES_MAX),
+                segment.endOffset(),
+                store.nameOf(key.index(segment)));
+    }
+
+    /** @param name of the object, for the error */
+    static SegmentTrailer decode(byte[] bytes, long endOffset, String name) throws StoreException {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         int crcAt = bytes.length - Integer.BYTES;
         if (crcAt <= 0 || in.getInt(crcAt) != SegmentIndex.crc(bytes, crcAt))
             throw StoreException.damaged(name, "the checksum of its producer state is wrong");
         byte[] state = new byte[in.getInt()];
         in.get(state);
-        ProducerSnapshot producers = ProducerSnapshot.decode(state, segment.endOffset());
+        ProducerSnapshot producers = ProducerSnapshot.decode(state, endOffset);
         if (producers == null) throw StoreException.damaged(name, "its producer state belongs to another segment");
         List<Commit> commits = new ArrayList<>();
         for (int left = in.getInt(); left > 0; left--)

@@ -1,73 +1,105 @@
 package akkord.persistence.tier;
 
-import akkord.persistence.store.Content;
 import akkord.persistence.store.ObjectStore;
+import akkord.persistence.tier.SourcePartition.Segment;
 import akkord.persistence.tier.core.RemoteSegment;
 import akkord.persistence.tier.core.SegmentList;
 import akkord.protocol.backup.StoredTopics;
-import akkord.protocol.backup.StoredTopics.Cut;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.partition.AbortedTransaction;
-import akkord.protocol.transaction.TransactionNumber;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads tiered topics from the store alone, and copies their segments into another cluster's folder. It never changes the source.
  * All methods block.
  */
-public record StoreRestore(ObjectStore store) {
+public final class StoreRestore {
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[\\w-]+");
+
+    private final ObjectStore store;
+    private final StoreRequests requests;
+
+    /** @param threads for the requests to the store; the caller must not be one of them */
+    public StoreRestore(ObjectStore store, ExecutorService threads) {
+        this.store = store;
+        this.requests = new StoreRequests(threads);
+    }
 
     /** @param clusterId empty for all clusters */
     public List<StoredTopics.Topic> list(String clusterId) throws IOException {
         List<StoredTopics.Topic> topics = new ArrayList<>();
-        for (String cluster : store.folders("")) {
+        for (String cluster : requests.one("", store::folders)) {
             if (!CLUSTER_ID.matcher(cluster).matches() || !(clusterId.isEmpty() || clusterId.equals(cluster))) continue;
-            for (String name : store.folders(cluster + "/")) {
+            List<UploadProgress> reports = reports(cluster);
+            for (String name : requests.one(cluster + "/", store::folders)) {
                 TierKey key = TierKey.ofTopicFolder(cluster, name);
-                StoredTopics.Topic topic = key == null ? null : describe(key);
-                if (topic != null) topics.add(topic);
+                if (key != null) topics.add(describe(key, partitions(key, reports)));
             }
         }
         return topics;
     }
 
-    /** Takes the settings from the manifest that is complete for longest. Null if there is no manifest. */
-    private StoredTopics.@Nullable Topic describe(TierKey key) throws IOException {
-        List<Manifest> manifests = new ArrayList<>();
-        for (String name : store.folders(key.topicFolder())) {
-            Manifest manifest = name.matches("\\d{1,9}")
-                    ? Manifest.fetchLatest(store, key.withPartition(Integer.parseInt(name)))
-                    : null;
-            if (manifest != null) manifests.add(manifest);
-        }
-        if (manifests.isEmpty()) return null;
-        manifests.sort(Comparator.comparingLong(Manifest::completeUntilMillis));
-        Manifest latest = manifests.get(manifests.size() - 1);
-        int partitions = manifests.stream().mapToInt(Manifest::partitions).max().orElseThrow();
-        long completeUntil =
-                manifests.size() < partitions ? 0 : manifests.get(0).completeUntilMillis();
+    private List<UploadProgress> reports(String clusterId) throws IOException {
+        return requests.one(clusterId, cluster -> UploadProgress.fetchAll(store, cluster));
+    }
+
+    /** As many as the latest manifest names, also those without any object. */
+    private List<SourcePartition> partitions(TierKey topic, List<UploadProgress> reports) throws IOException {
+        List<Integer> stored = requests.one(topic.topicFolder(), store::folders).stream()
+                .filter(name -> name.matches("\\d{1,9}"))
+                .map(Integer::valueOf)
+                .toList();
+        StoreRequests.Step<Integer, SourcePartition> read =
+                number -> new SourcePartition(store, topic.withPartition(number), reports);
+        List<SourcePartition> partitions = new ArrayList<>(requests.all(stored, read));
+        int count = manifests(partitions).mapToInt(Manifest::partitions).max().orElse(0);
+        Set<Integer> found = Set.copyOf(stored);
+        partitions.addAll(requests.all(
+                IntStream.range(0, count)
+                        .boxed()
+                        .filter(number -> !found.contains(number))
+                        .toList(),
+                read));
+        partitions.removeIf(partition -> partition.key.partition() >= count);
+        return partitions;
+    }
+
+    private static Stream<Manifest> manifests(List<SourcePartition> partitions) {
+        return partitions.stream().flatMap(partition -> Stream.ofNullable(partition.manifest));
+    }
+
+    /** Takes the settings from the manifest that is complete for longest. */
+    private static StoredTopics.Topic describe(TierKey key, List<SourcePartition> partitions) {
+        Manifest latest = manifests(partitions)
+                .max(Comparator.comparingLong(Manifest::completeUntilMillis))
+                .orElse(null);
+        if (latest == null)
+            return new StoredTopics.Topic(key.clusterId(), key.topicFolder(), "", 0, 0, Map.of(), Map.of(), 0);
         return new StoredTopics.Topic(
                 key.clusterId(),
                 key.topicFolder(),
                 latest.topic(),
-                partitions,
+                partitions.size(),
                 latest.replicationFactor(),
                 latest.config(),
-                completeUntil);
+                Objects.requireNonNullElse(latest.inherited(), Map.of()),
+                partitions.stream()
+                        .mapToLong(SourcePartition::completeUntilMillis)
+                        .min()
+                        .orElseThrow());
     }
 
     /** @throws RefusedException {@code folder} is not one that {@link #list} returns */
@@ -82,137 +114,49 @@ public record StoreRestore(ObjectStore store) {
         return key;
     }
 
-    public Cut cut(List<String> folders) throws IOException {
-        List<TierKey> partitions = new ArrayList<>();
-        long until = Long.MAX_VALUE;
+    public StoredTopics.Survey survey(List<String> folders) throws IOException {
+        Map<String, List<UploadProgress>> reports = new HashMap<>();
+        List<SourcePartition> partitions = new ArrayList<>();
         for (String folder : folders) {
-            StoredTopics.Topic topic = describe(keyOf(folder));
-            if (topic == null)
+            TierKey key = keyOf(folder);
+            if (!reports.containsKey(key.clusterId())) reports.put(key.clusterId(), reports(key.clusterId()));
+            if (!partitions.addAll(partitions(key, reports.getOrDefault(key.clusterId(), List.of()))))
                 throw new RefusedException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the store has no topic in " + folder);
-            until = Math.min(until, topic.completeUntilMillis());
-            for (int partition = 0; partition < topic.partitions(); partition++)
-                partitions.add(keyOf(folder).withPartition(partition));
         }
-        Map<Long, Integer> lastBefore = new HashMap<>();
-        Map<Long, Integer> firstAfter = new HashMap<>();
-        for (TierKey key : partitions)
-            for (RemoteSegment segment : segments(key, Manifest.fetchLatest(store, key)))
-                for (Commit commit : SegmentTrailer.fetch(store, key, segment).commits()) {
-                    if (commit.markerMillis() < until)
-                        lastBefore.merge(
-                                commit.producerId(),
-                                commit.number(),
-                                (one, other) -> TransactionNumber.isAfter(one, other) ? one : other);
-                    else
-                        firstAfter.merge(
-                                commit.producerId(),
-                                commit.number(),
-                                (one, other) -> TransactionNumber.isAfter(one, other) ? other : one);
-                }
-        lastBefore
-                .entrySet()
-                .removeIf(last -> !firstAfter.containsKey(last.getKey())
-                        || TransactionNumber.isAfter(firstAfter.get(last.getKey()), last.getValue()));
-        return new Cut(until, lastBefore);
-    }
-
-    private static boolean isWhole(Commit commit, Cut cut) {
-        Integer last = cut.lastWhole().get(commit.producerId());
-        return commit.markerMillis() < cut.untilMillis()
-                || (last != null && !TransactionNumber.isAfter(commit.number(), last));
-    }
-
-    /** Follows the links from the manifest's last segment back to the log start. Returns the oldest first. */
-    private List<RemoteSegment> segments(TierKey key, @Nullable Manifest manifest) throws IOException {
-        List<RemoteSegment> segments = new ArrayList<>();
-        if (manifest == null) return segments;
-        RemoteSegment segment = manifest.lastSegment();
-        while (segment != null && segment.endOffset() > manifest.startOffset()) {
-            segments.add(segment);
-            segment = SegmentIndex.fetch(store, key, segment).previous();
+        WholeTransactions whole = new WholeTransactions(partitions);
+        Map<String, StoredTopics.Extent> extents = new HashMap<>();
+        for (SourcePartition partition : partitions) {
+            List<Segment> segments = partition.segments(requests);
+            requests.each(
+                    segments,
+                    partition::commits,
+                    commits -> commits.forEach(commit -> whole.add(partition.key, commit)));
+            if (segments.isEmpty()) continue;
+            long bytes = segments.stream()
+                    .skip(1)
+                    .mapToLong(segment -> segment.remote().bytes())
+                    .sum();
+            extents.merge(
+                    partition.key.topicFolder(),
+                    new StoredTopics.Extent(segments.get(0).remote().latestMillis(), bytes),
+                    StoredTopics.Extent::and);
         }
-        Collections.reverse(segments);
-        return segments;
+        return new StoredTopics.Survey(whole.cut(), extents);
     }
 
-    /** @param abortedTransactions the number of committed transactions that are not known to be whole */
-    public record Copy(long startOffset, SegmentList segments, int abortedTransactions) {}
+    /** The result of {@link #copy}; see {@link StoredTopics.Restored}. */
+    public record Copy(
+            long startOffset,
+            SegmentList segments,
+            int abortedTransactions,
+            List<StoredTopics.Loss> lost,
+            boolean hasManifest) {}
 
-    /**
-     * Copies one partition. The copies have leader epoch 0 and no producer state, since epochs and producer ids begin anew in
-     * another cluster. Backups go by the markers, so a transaction that is restored as aborted gets an abort marker, and one
-     * whose marker was not uploaded gets one after the last record.
-     *
-     * @param catalogVersion the version of the target's catalog, to which the caller is attached
-     */
-    public Copy copy(String folder, TierKey target, long catalogVersion, Cut cut) throws IOException {
-        TierKey source = keyOf(folder).withPartition(target.partition());
-        Manifest manifest = Manifest.fetchLatest(store, source);
-        long startOffset = manifest == null ? 0 : manifest.startOffset();
-        List<RemoteSegment> segments = segments(source, manifest);
-        if (segments.isEmpty()) return new Copy(startOffset, SegmentList.EMPTY, 0);
-        RemoteSegment last = segments.get(segments.size() - 1);
-        ClosingMarkers closing = new ClosingMarkers(last);
-        List<RemoteSegment> copies = new ArrayList<>();
-        Set<Long> abortedAt = new HashSet<>();
-        for (RemoteSegment segment : segments) {
-            SegmentIndex index = SegmentIndex.fetch(store, source, segment);
-            List<AbortedTransaction> aborted = new ArrayList<>(index.aborted());
-            Set<Long> markers = new HashSet<>();
-            for (Commit commit : SegmentTrailer.fetch(store, source, segment).commits()) {
-                if (isWhole(commit, cut)) {
-                    closing.commit(commit);
-                    continue;
-                }
-                aborted.add(new AbortedTransaction(commit.producerId(), commit.firstOffset(), commit.markerOffset()));
-                abortedAt.add(commit.markerOffset());
-                if (commit.markerOffset() < segment.endOffset()) markers.add(commit.markerOffset());
-            }
-            aborted.forEach(closing::abort);
-            AbortingCopy rewritten =
-                    markers.isEmpty() ? null : new AbortingCopy(store, source, segment, index.chunks(), markers);
-            SegmentIndex newIndex = new SegmentIndex(
-                    copies.isEmpty() ? null : copies.get(copies.size() - 1),
-                    rewritten == null ? index.chunks() : rewritten.chunks(),
-                    aborted);
-            RemoteSegment copy = restored(newIndex, segment.baseOffset(), segment.endOffset(), segment, catalogVersion);
-            if (rewritten == null) store.copy(source.batches(segment), target.batches(copy));
-            else store.put(target.batches(copy), rewritten);
-            store.put(target.index(copy), Content.of(newIndex.encode(copy, SegmentTrailer.EMPTY)));
-            copies.add(copy);
-        }
-        if (closing.count() > 0) {
-            byte[] markers =
-                    closing.encode(SegmentTrailer.fetch(store, source, last).producers());
-            copies.add(append(markers, closing.count(), target, copies.get(copies.size() - 1), catalogVersion));
-        }
-        return new Copy(startOffset, SegmentList.of(copies), abortedAt.size());
-    }
-
-    /** Stores the markers as a segment of their own. */
-    private RemoteSegment append(byte[] markers, int count, TierKey target, RemoteSegment last, long catalogVersion)
-            throws IOException {
-        long from = last.endOffset();
-        SegmentIndex.Chunk chunk = new SegmentIndex.Chunk(
-                from, from + count, last.maxTimestamp(), 0, markers.length, SegmentIndex.crc(markers, markers.length));
-        SegmentIndex index = new SegmentIndex(last, List.of(chunk), List.of());
-        RemoteSegment segment = restored(index, from, from + count, last, catalogVersion);
-        store.put(target.batches(segment), Content.of(markers));
-        store.put(target.index(segment), Content.of(index.encode(segment, SegmentTrailer.EMPTY)));
-        return segment;
-    }
-
-    private static RemoteSegment restored(
-            SegmentIndex index, long baseOffset, long endOffset, RemoteSegment timesOf, long catalogVersion) {
-        return new RemoteSegment(
-                baseOffset,
-                endOffset,
-                RemoteSegment.id(catalogVersion, ThreadLocalRandom.current().nextInt()),
-                index.chunks().stream().mapToInt(SegmentIndex.Chunk::bytes).sum(),
-                index.bytes(),
-                timesOf.maxTimestamp(),
-                timesOf.latestMillis(),
-                0,
-                0);
+    /** @param progress gets each source segment that is copied, on any thread */
+    public Copy copy(StoredTopics.Order order, TierKey target, Consumer<RemoteSegment> progress) throws IOException {
+        SourcePartition source = requests.one(
+                keyOf(order.folder()).withPartition(target.partition()),
+                key -> new SourcePartition(store, key, List.of()));
+        return new PartitionRestore(store, requests, source, target, order).run(progress);
     }
 }

@@ -47,15 +47,23 @@ public record TierKey(String clusterId, TopicId topic, int generation, int parti
     }
 
     String batches(RemoteSegment segment) {
-        return stem(segment) + ".log";
+        return batches(segment.baseOffset(), segment.id());
+    }
+
+    String batches(long baseOffset, long id) {
+        return stem(baseOffset, id) + ".log";
     }
 
     String index(RemoteSegment segment) {
-        return stem(segment) + ".index";
+        return index(segment.baseOffset(), segment.id());
     }
 
-    private String stem(RemoteSegment segment) {
-        return folder() + String.format(Locale.ROOT, "%020d-%016x", segment.baseOffset(), segment.id());
+    String index(long baseOffset, long id) {
+        return stem(baseOffset, id) + ".index";
+    }
+
+    private String stem(long baseOffset, long id) {
+        return folder() + String.format(Locale.ROOT, "%020d-%016x", baseOffset, id);
     }
 
     String manifest(long version) {

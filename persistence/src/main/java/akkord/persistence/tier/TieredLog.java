@@ -44,6 +44,7 @@ public final class TieredLog implements LogReader {
     private volatile @Nullable RemoteLog remote;
     private volatile String uploadError = "";
     private volatile boolean closed;
+    private volatile long copiedUntilMillis;
 
     public TieredLog(LogReader local) {
         this.local = local;
@@ -71,6 +72,16 @@ public final class TieredLog implements LogReader {
 
     public boolean isClosed() {
         return closed;
+    }
+
+    @Override
+    public void copiedUntil(long sourceMillis) {
+        copiedUntilMillis = sourceMillis;
+    }
+
+    /** 0 until a mirror has reported in this leader epoch. */
+    public long copiedUntilMillis() {
+        return copiedUntilMillis;
     }
 
     /** @param error empty after a success */

@@ -8,6 +8,8 @@ import akkord.persistence.log.file.Force;
 import akkord.persistence.log.producers.ProducerEntry;
 import akkord.persistence.store.Content;
 import akkord.persistence.store.FolderStore;
+import akkord.persistence.store.ObjectStore;
+import akkord.persistence.store.StoreException;
 import akkord.persistence.tier.Manifest;
 import akkord.persistence.tier.PartitionObjects;
 import akkord.persistence.tier.RemoteLog;
@@ -16,12 +18,15 @@ import akkord.persistence.tier.StoreRestore;
 import akkord.persistence.tier.TierKey;
 import akkord.persistence.tier.TierSettings;
 import akkord.persistence.tier.TieredLog;
+import akkord.persistence.tier.UploadProgress;
+import akkord.persistence.tier.WaitingTransactions;
 import akkord.persistence.tier.core.Catalog;
 import akkord.persistence.tier.core.CatalogChange;
 import akkord.persistence.tier.core.RemoteSegment;
 import akkord.persistence.tier.core.SegmentList;
 import akkord.persistence.tier.core.TierEffect;
 import akkord.protocol.backup.StoredTopics;
+import akkord.protocol.batch.CopiedBatches;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.TopicId;
@@ -35,6 +40,10 @@ import akkord.protocol.partition.OffsetOutOfRangeException;
 import akkord.protocol.partition.RemoteReadException;
 import akkord.protocol.partition.RemoteReadPendingException;
 import akkord.protocol.transaction.TransactionMarker;
+import com.google.common.collect.ImmutableRangeSet;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,6 +64,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +95,7 @@ class TieredLogTest {
     private PartitionObjects objects;
     private RemoteReads reads;
     private TieredLog tiered;
+    private final ExecutorService restoreThreads = Executors.newFixedThreadPool(3);
     private Catalog catalog = Catalog.EMPTY.attached(0);
 
     @BeforeEach
@@ -129,6 +142,7 @@ class TieredLogTest {
     void close() throws IOException {
         // A read-ahead would write into the folder while JUnit deletes it.
         started.forEach(CompletableFuture::join);
+        restoreThreads.shutdown();
         environment.close();
     }
 
@@ -403,8 +417,12 @@ class TieredLogTest {
     }
 
     private static void commit(PartitionLog partition, long producerId, long atMillis) throws IOException {
+        commit(partition, producerId, 0, atMillis);
+    }
+
+    private static void commit(PartitionLog partition, long producerId, int number, long atMillis) throws IOException {
         ByteBuffer marker =
-                partition.producers().marker(new TransactionMarker(producerId, (short) 0, 0, true), atMillis);
+                partition.producers().marker(new TransactionMarker(producerId, (short) 0, number, true), atMillis);
         RecordBatch.setBaseOffset(marker, 0, partition.logEndOffset());
         RecordBatch.setPartitionLeaderEpoch(marker, 0, 0);
         partition.append(new ByteBuffer[] {marker}, 0);
@@ -420,7 +438,8 @@ class TieredLogTest {
                 DiskRate.of(() -> 1e12),
                 0,
                 Long.MAX_VALUE);
-        ofPartition.writeManifest(catalog, new Manifest(1, "orders", 2, 1, Map.of(), 0, segment, completeUntilMillis));
+        ofPartition.writeManifest(
+                catalog, new Manifest(1, "orders", 2, 1, Map.of(), 0, segment, completeUntilMillis, null));
     }
 
     private boolean commitsAt(long offset) throws IOException {
@@ -447,25 +466,22 @@ class TieredLogTest {
         log.roll();
         uploadWithManifest(log, 0, 400);
         uploadWithManifest(twin, 1, 200);
-        StoreRestore restore = new StoreRestore(store);
+        StoreRestore restore = restore(store);
 
         String source = restore.list("").get(0).folder();
-        StoredTopics.Cut cut = restore.cut(List.of(source));
+        StoredTopics.Cut cut = restore.survey(List.of(source)).cut();
 
-        assertThat(cut).isEqualTo(new StoredTopics.Cut(200, Map.of(2L, 0)));
-        assertThat(restore.copy(source, new TierKey("new", TestLogs.TOPIC, 1, 1), 1, cut)
-                        .abortedTransactions())
-                .isZero();
+        assertThat(cut)
+                .isEqualTo(new StoredTopics.Cut(200, Map.of(2L, ImmutableRangeSet.of(Range.closedOpen(0L, 1L)))));
+        assertThat(copy(store, 1, cut).abortedTransactions()).isZero();
         TierKey target = new TierKey("new", TestLogs.TOPIC, 1, 0);
-        tiered.show(new RemoteLog(
-                target,
-                catalog.withSegments(restore.copy(source, target, 1, cut).segments()),
-                reads));
+        tiered.show(
+                new RemoteLog(target, catalog.withSegments(copy(store, 0, cut).segments()), reads));
         log.truncateFullyAndStartAt(6);
         assertThat(waiting().abortedTransactions(0, 6)).containsExactly(new AbortedTransaction(3, 2, 5));
         // A backup goes by the markers.
         assertThat(List.of(commitsAt(3), commitsAt(4), commitsAt(5))).containsExactly(true, true, false);
-        assertThatThrownBy(() -> restore.cut(List.of("../" + source)))
+        assertThatThrownBy(() -> restore.survey(List.of("../" + source)))
                 .hasMessageContaining("is not the folder of a topic");
     }
 
@@ -480,8 +496,7 @@ class TieredLogTest {
         uploadWithManifest(log, 0, 200);
         TierKey target = new TierKey("new", TestLogs.TOPIC, 1, 0);
 
-        StoreRestore.Copy copy =
-                new StoreRestore(store).copy(KEY.topicFolder(), target, 1, new StoredTopics.Cut(200, Map.of()));
+        StoreRestore.Copy copy = copy(store, 0, new StoredTopics.Cut(200, Map.of()));
 
         assertThat(copy.segments().last().endOffset()).isEqualTo(4);
         tiered.show(new RemoteLog(target, catalog.withSegments(copy.segments()), reads));
@@ -489,6 +504,156 @@ class TieredLogTest {
         assertThat(List.of(commitsAt(2), commitsAt(3))).containsExactly(true, false);
         assertThat(MarkerBatch.firstOffset(bytes(waiting(), 3, 4, 1), 0)).isEqualTo(1);
         assertThat(waiting().abortedTransactions(0, 4)).containsExactly(new AbortedTransaction(2, 1, 3));
+    }
+
+    private StoreRestore restore(ObjectStore from) {
+        return new StoreRestore(from, restoreThreads);
+    }
+
+    private StoreRestore.Copy copy(ObjectStore from, int partition, StoredTopics.Cut cut) throws IOException {
+        return restore(from)
+                .copy(
+                        new StoredTopics.Order(KEY.topicFolder(), "orders", partition, cut, true),
+                        new TierKey("new", TestLogs.TOPIC, 1, partition),
+                        segment -> {});
+    }
+
+    private List<Integer> abortedByRestore() throws IOException {
+        StoredTopics.Cut cut = restore(store).survey(List.of(KEY.topicFolder())).cut();
+        return List.of(
+                copy(store, 0, cut).abortedTransactions(), copy(store, 1, cut).abortedTransactions());
+    }
+
+    private static void transact(PartitionLog partition, long producerId, int number, long atMillis)
+            throws IOException {
+        write(partition, producerId);
+        commit(partition, producerId, number, atMillis);
+    }
+
+    @Test
+    void aRestoreDoesNotCompareTheNumbersOfMirroredMarkersAcrossPartitions() throws IOException {
+        long producerId = CopiedBatches.producerId(7);
+        for (int number = 0; number < 5; number++) transact(twin, producerId, number, 100 + 10 * number);
+        // Its markers lie on both sides of the time up to which the second partition is complete.
+        transact(twin, producerId, 5, 199);
+        transact(log, producerId, 0, 201);
+        twin.roll();
+        for (int number = 1; number < 4; number++) {
+            transact(log, producerId, number, 300 + 10 * number);
+            transact(twin, producerId, 5 + number, 300 + 10 * number);
+        }
+        log.roll();
+        uploadWithManifest(log, 0, 400);
+        uploadWithManifest(twin, 1, 200);
+
+        assertThat(abortedByRestore()).containsExactly(4, 1);
+    }
+
+    @Test
+    void aRecordThatWaitsInAQuietPartitionAbortsOnlyItsOwnTransaction() throws IOException {
+        transact(twin, 2, 0, 50);
+        twin.roll();
+        twin.append(new ByteBuffer[] {Batches.batch(twin.logEndOffset(), 1, 40, 60, 0)}, 0);
+        for (int number = 0; number < 6; number++) transact(log, 1, number, 100 + number);
+        transact(twin, 1, 2, 102);
+        log.roll();
+        uploadWithManifest(log, 0, 400);
+        uploadWithManifest(twin, 1, 60);
+        assertThat(abortedByRestore()).as("without a report").containsExactly(6, 0);
+
+        var waiting = new WaitingTransactions().in(twin.reader(), 2, twin.logEndOffset());
+        new UploadProgress(Map.of(
+                        KEY.withPartition(1).catalogId(),
+                        new UploadProgress.Partition(catalog.version(), 400, false, waiting)))
+                .write(store, KEY.clusterId(), 1);
+
+        assertThat(abortedByRestore()).containsExactly(1, 0);
+    }
+
+    private void tierWithManifest() throws IOException {
+        fill(200);
+        log.roll();
+        tier();
+        objects.writeManifest(
+                catalog,
+                new Manifest(1, "orders", 1, 1, Map.of(), 0, catalog.segments().last(), 1, null));
+    }
+
+    /** The first offsets of the batches that have records. */
+    private static List<Long> batches(LogReader reader, long below) throws IOException {
+        List<Long> found = new ArrayList<>();
+        for (long offset = 0; offset < below; ) {
+            ByteBuffer batch = ByteBuffer.allocate(2000);
+            try (LogSlice slice = reader.read(offset, below, 1, true)) {
+                slice.copyTo(batch);
+            }
+            assertThat(RecordBatch.lastOffset(batch, 0)).isGreaterThanOrEqualTo(offset);
+            assertThat(RecordBatch.isCrcValid(batch, 0)).isTrue();
+            if (RecordBatch.recordCount(batch, 0) > 0) found.add(RecordBatch.baseOffset(batch, 0));
+            offset = RecordBatch.lastOffset(batch, 0) + 1;
+        }
+        return found;
+    }
+
+    @Test
+    void aRestoreKeepsEveryIntactBatchAndNamesTheOthers() throws IOException {
+        tierWithManifest();
+        SegmentList segments = catalog.segments();
+        int last = segments.size() - 1;
+        Path first = object(0, ".log");
+        for (Path lost : List.of(
+                object(1, ".index"),
+                object(2, ".index"),
+                object(4, ".index"),
+                object(4, ".log"),
+                object(5, ".index"),
+                object(last, ".log"))) Files.delete(lost);
+        byte[] damaged = Files.readAllBytes(first);
+        damaged[RecordBatch.HEADER_BYTES + 1] ^= 1;
+        Files.write(first, damaged);
+
+        StoreRestore.Copy copy = copy(store, 0, new StoredTopics.Cut(1, Map.of()));
+
+        RangeSet<Long> lost = TreeRangeSet.create();
+        copy.lost().forEach(loss -> lost.add(Range.closedOpen(loss.startOffset(), loss.endOffset())));
+        List<Long> written = batches(twin.reader(), twin.logEndOffset());
+        assertThat(lost.asRanges())
+                .containsExactly(
+                        Range.closedOpen(0L, written.get(1)),
+                        Range.closedOpen(
+                                segments.get(4).baseOffset(), segments.get(4).endOffset()),
+                        Range.closedOpen(
+                                segments.get(last).baseOffset(),
+                                segments.get(last).endOffset()));
+        tiered.show(
+                new RemoteLog(new TierKey("new", TestLogs.TOPIC, 1, 0), catalog.withSegments(copy.segments()), reads));
+        assertThat(batches(waiting(), twin.logEndOffset()))
+                .isEqualTo(written.stream()
+                        .filter(offset -> !lost.contains(offset))
+                        .toList());
+    }
+
+    @Test
+    void aRestoreOutlastsAnUnavailableStoreAndARepeatedOneCopiesOnlyTheRest() throws IOException {
+        tierWithManifest();
+        AtomicInteger attempts = new AtomicInteger();
+        ObjectStore failingTwice = (ObjectStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("copy") && attempts.incrementAndGet() <= 2)
+                        throw new StoreException(StoreException.Kind.UNAVAILABLE, "503", null);
+                    return method.invoke(store, arguments);
+                });
+        StoredTopics.Cut cut = new StoredTopics.Cut(1, Map.of());
+        SegmentList first = copy(failingTwice, 0, cut).segments();
+        assertThat(attempts).hasValue(catalog.segments().size() + 2);
+        List<String> copies = new ArrayList<>();
+        store.list("new/", copies::add);
+        store.delete(
+                copies.stream().filter(key -> key.endsWith(".log")).findFirst().orElseThrow());
+
+        assertThat(copy(failingTwice, 0, cut).segments()).isEqualTo(first);
+
+        assertThat(attempts).hasValue(catalog.segments().size() + 3);
     }
 
     @Test

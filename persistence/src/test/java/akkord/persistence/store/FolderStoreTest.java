@@ -37,4 +37,22 @@ class FolderStoreTest {
                 .isInstanceOf(StoreException.class);
         assertThat(root).doesNotExist();
     }
+
+    @Test
+    void aBareMountPointTakesNoObjectAndListsNone(@TempDir Path machine) throws IOException {
+        Path mountPoint = Files.createDirectory(machine.resolve("store"));
+        FolderStore store = new FolderStore(mountPoint, "");
+        store.put("cluster/claims/1", Content.of(new byte[0]));
+        store.expect("cluster/claims/");
+
+        Path unmounted = Files.move(mountPoint, machine.resolve("unmounted"));
+        Files.createDirectory(mountPoint);
+
+        assertThatThrownBy(() -> store.put("cluster/topic/segment", Content.of(new byte[1])))
+                .hasMessageContaining("is its file system mounted?");
+        assertThatThrownBy(() -> store.folders("")).hasMessageContaining("is its file system mounted?");
+        Files.delete(mountPoint);
+        Files.move(unmounted, mountPoint);
+        store.put("cluster/topic/segment", Content.of(new byte[1]));
+    }
 }

@@ -40,6 +40,9 @@ public record TopicSettings(
     /** The setting that defines a queue. */
     public static final String QUEUE_KEY = "akkord.queue";
 
+    /** Names the mirror in the assignment of a partition that it copies. It is no setting. */
+    public static final String MIRRORING_KEY = "akkord.mirror";
+
     /** For a topic that is neither tiered nor a queue. */
     public TopicSettings(
             int segmentBytes,

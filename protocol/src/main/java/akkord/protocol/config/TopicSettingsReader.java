@@ -22,8 +22,8 @@ final class TopicSettingsReader {
                 number("segment.jitter.ms"),
                 integer("segment.index.bytes"),
                 integer("index.interval.bytes"),
-                number("retention.ms"),
-                number("retention.bytes"),
+                retention("retention.ms"),
+                retention("retention.bytes"),
                 integer("max.message.bytes"),
                 TimestampType.of(text("message.timestamp.type")),
                 number("message.timestamp.before.max.ms"),
@@ -41,6 +41,12 @@ final class TopicSettingsReader {
                 compaction(),
                 tiering(),
                 overrides.containsKey(TopicSettings.QUEUE_KEY));
+    }
+
+    /** A mirrored topic has no retention of its own: its log start follows the source's. */
+    private long retention(String name) {
+        boolean isMirrored = overrides.containsKey(TopicSettings.MIRRORING_KEY);
+        return isMirrored ? -1 : number(name);
     }
 
     private TopicSettings.Tiering tiering() {

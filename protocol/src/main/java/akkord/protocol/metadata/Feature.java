@@ -42,7 +42,8 @@ public enum Feature {
     QUEUE_COPIES(5, "queues that recognize a repeated dead letter"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes"),
     GROWING_REPLICAS(5, "adding replicas to queues and internal topics when the cluster grows"),
-    ENCRYPTED_MIRROR_LOGINS(5, "encrypting the logins of mirrors in the journal");
+    ENCRYPTED_MIRROR_LOGINS(5, "encrypting the logins of mirrors in the journal"),
+    INHERITED_RETENTION(5, "backups with the retention that topics inherit");
 
     private final int level;
     private final String description;

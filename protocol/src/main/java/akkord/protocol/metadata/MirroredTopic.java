@@ -1,5 +1,6 @@
 package akkord.protocol.metadata;
 
+import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
@@ -32,7 +33,7 @@ public record MirroredTopic(
     public static final long OFFSET_SENDER = 0x4d49_5252_4f52L;
 
     /** The keys by which a replica's assignment names the mirror, in the first and in the second phase. They are no settings. */
-    public static final String MIRRORING_KEY = "akkord.mirror";
+    public static final String MIRRORING_KEY = TopicSettings.MIRRORING_KEY;
 
     public static final String PROMOTING_KEY = "akkord.mirror.promoting";
 

@@ -126,6 +126,9 @@ public interface LogReader {
      */
     record StoredFile(long bytes, long latestMillis, long endOffset) {}
 
+    /** A mirror reports that this log has every record that its source had at that time. Tiering passes it on to restores. */
+    default void copiedUntil(long sourceMillis) {}
+
     /** A record's place and time. @param leaderEpoch of its batch, -1 if unknown */
     record TimestampedOffset(long offset, long timestampMillis, int leaderEpoch) {}
 

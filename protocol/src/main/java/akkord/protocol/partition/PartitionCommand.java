@@ -146,9 +146,16 @@ public sealed interface PartitionCommand extends PartitionMessage {
      *
      * @param deadlineMillis by {@link akkord.protocol.time.SteadyTime}; then it is answered REQUEST_TIMED_OUT, and the
      *     records go all the same
+     * @param followsSource whether the partition's mirror asks, the only one that may delete from a read-only copy
      */
-    record DeleteRecords(long beforeOffset, long deadlineMillis, Reply<DeleteRecordsResult> replyTo)
-            implements PartitionCommand {}
+    record DeleteRecords(
+            long beforeOffset, long deadlineMillis, boolean followsSource, Reply<DeleteRecordsResult> replyTo)
+            implements PartitionCommand {
+
+        public DeleteRecords(long beforeOffset, long deadlineMillis, Reply<DeleteRecordsResult> replyTo) {
+            this(beforeOffset, deadlineMillis, false, replyTo);
+        }
+    }
 
     /**
      * End a transaction here by writing its marker. Answered when every in-sync replica has it; also if it was written

@@ -37,6 +37,9 @@ public final class BackupFolder {
     /** With schemas, users or shared files. Older versions refuse this format, instead of restoring only a part. */
     private static final String EXTENDED_FORMAT = "# Akkord backup, format 2\n";
 
+    /** With the retention that topics inherit. */
+    private static final String THIRD_FORMAT = "# Akkord backup, format 3\n";
+
     private static final String CHECKSUM = "# crc32c ";
 
     private final Path path;
@@ -111,14 +114,18 @@ public final class BackupFolder {
     /** Writes the manifest durably, which completes the backup. The partition files are already synced. */
     void finish(BackupContents contents) throws IOException {
         forceNames(path.resolve(RECORDS));
-        String text = (isExtended(contents) ? EXTENDED_FORMAT : FORMAT)
-                + TextFormat.printer().printToString(contents);
+        String text = format(contents) + TextFormat.printer().printToString(contents);
         Path partial = Files.writeString(path.resolve(MANIFEST + ".partial"), text + checksumLine(text));
         try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
             file.force(true);
         }
         Files.move(partial, path.resolve(MANIFEST), StandardCopyOption.ATOMIC_MOVE);
         forceNames(path);
+    }
+
+    private static String format(BackupContents contents) {
+        if (contents.getTopicsList().stream().anyMatch(topic -> topic.getInheritedCount() > 0)) return THIRD_FORMAT;
+        return isExtended(contents) ? EXTENDED_FORMAT : FORMAT;
     }
 
     private static boolean isExtended(BackupContents contents) {
@@ -184,7 +191,7 @@ public final class BackupFolder {
         String text = whole.substring(0, Math.max(0, whole.lastIndexOf(CHECKSUM)));
         if (!whole.equals(text + checksumLine(text)))
             throw new BackupException("The backup is damaged: " + file + " does not have its checksum.");
-        if (!text.startsWith(FORMAT) && !text.startsWith(EXTENDED_FORMAT))
+        if (Stream.of(FORMAT, EXTENDED_FORMAT, THIRD_FORMAT).noneMatch(text::startsWith))
             throw new BackupException(
                     "The backup in " + path + " has a format that only a newer version of Akkord reads.");
         return TextFormat.parse(text, BackupContents.class);

@@ -1,5 +1,6 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
@@ -16,6 +17,7 @@ import akkord.protocol.grpc.v1.GroupSummary;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
+import akkord.protocol.grpc.v1.StoredExtent;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.QueueConfig;
@@ -67,6 +69,7 @@ public final class Restore {
     private final BackupContents contents;
     private final Map<TopicPartition, OffsetTranslation> translations = new HashMap<>();
     private final Map<String, TopicId> newIds = new HashMap<>();
+    private final List<String> deletions = new ArrayList<>();
 
     /** @param contents from {@link BackupFolder#verified}, with the desired replication factors and settings */
     public Restore(AkkordClient node, BackupFolder folder, BackupContents contents) {
@@ -77,8 +80,6 @@ public final class Restore {
 
     /** Refuses a restore that would fail halfway. Changes nothing. */
     public void check() throws IOException, InterruptedException {
-        // an empty request makes a node without backup support fail now
-        node.call(BackupMethods.RESTORE_SETTINGS, RestoreSettingsRequest.getDefaultInstance());
         Set<String> present = node
                 .call(
                         Methods.LIST_TOPICS,
@@ -87,6 +88,7 @@ public final class Restore {
                 .stream()
                 .map(TopicSummary::getName)
                 .collect(Collectors.toSet());
+        RestoredRetention retention = new RestoredRetention(node);
         List<String> taken = contents.getTopicsList().stream()
                 .map(BackupTopic::getName)
                 .filter(present::contains)
@@ -105,6 +107,39 @@ public final class Restore {
             node.call(
                     Methods.CREATE_TOPIC, creation(topic).setValidateOnly(true).build());
         checkGroups();
+        // The restored settings of all nodes then decide, as they did before.
+        if (present.isEmpty()
+                && contents.getConfigMap().keySet().stream().anyMatch(name -> name.startsWith("log.retention.")))
+            return;
+        for (BackupTopic topic : contents.getTopicsList())
+            if (!BackedUpQueues.isQueue(topic))
+                retention
+                        .check(
+                                topic.getName(),
+                                RestoredRetention.known(topic.getConfigMap(), topic.getInheritedMap()),
+                                extent(topic))
+                        .ifPresent(deletions::add);
+    }
+
+    private StoredExtent extent(BackupTopic topic) throws IOException {
+        StoredExtent.Builder extent = StoredExtent.newBuilder().setOldestMs(Long.MAX_VALUE);
+        for (BackupPartition partition : topic.getPartitionsList()) {
+            long bytes = folder.files(topic, partition).stream()
+                    .mapToLong(BatchFile.Part::bytes)
+                    .sum();
+            long millis = RecordBatch.NO_TIMESTAMP;
+            try (BatchFile file = folder.batches(topic, partition)) {
+                while (millis < 0 && file.hasNext()) millis = RecordBatch.maxTimestamp(file.next(), 0);
+            }
+            if (millis >= 0) extent.setOldestMs(Math.min(extent.getOldestMs(), millis));
+            extent.setBytes(Math.max(extent.getBytes(), bytes));
+        }
+        return extent.build();
+    }
+
+    /** After {@link #check}: the restored records that retention will delete. */
+    public List<String> deletions() {
+        return deletions;
     }
 
     /** Detects a topic of an unfinished restore. A killed restore leaves no trace except the temporary settings. */
@@ -292,11 +327,14 @@ public final class Restore {
     }
 
     private void configure(BackupTopic topic) throws IOException, InterruptedException {
+        Map<String, String> settings = BackedUpQueues.isQueue(topic)
+                ? topic.getConfigMap()
+                : Retries.of(() -> new RestoredRetention(node)).settings(topic.getConfigMap(), topic.getInheritedMap());
         AlterTopicConfigRequest own = AlterTopicConfigRequest.newBuilder()
                 .setName(topic.getName())
-                .putAllSet(topic.getConfigMap())
+                .putAllSet(settings)
                 .addAllRemove(WHILE_FILLED.keySet().stream()
-                        .filter(name -> !topic.containsConfig(name))
+                        .filter(name -> !settings.containsKey(name))
                         .toList())
                 .build();
         Retries.of(() -> node.call(Methods.ALTER_CONFIG, own));

@@ -5,12 +5,15 @@ import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CutStoredTopicsRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
-import akkord.protocol.grpc.v1.ListLogEndsRequest;
 import akkord.protocol.grpc.v1.ListStoredTopicsRequest;
+import akkord.protocol.grpc.v1.ListStoredTopicsResponse;
+import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.RestoreStoredPartitionRequest;
 import akkord.protocol.grpc.v1.RestoredPartition;
 import akkord.protocol.grpc.v1.StoredCut;
 import akkord.protocol.grpc.v1.StoredTopic;
+import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.BackupMethods;
 import akkord.sharding.client.Methods;
@@ -19,10 +22,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -34,10 +44,17 @@ public final class RestoreFromStore {
     private static final String SIZE_LIMIT = "max.message.bytes";
     private static final String TIERED = "remote.storage.enable";
 
-    /** The node copies a whole partition, or reads all indexes, in one call. */
+    private static final int PARTITIONS_AT_A_TIME = 12;
+    private static final int PROGRESS_MILLIS = 500;
+
+    /** The node reads all indexes in one call. */
     private static final Duration LONG_CALL = Duration.ofHours(24);
 
     private final AkkordClient node;
+    private final List<String> unreadableFolders = new ArrayList<>();
+
+    /** The topics that an interrupted restore has created. */
+    private final Set<String> begun = new HashSet<>();
 
     /** One restored partition. */
     public record Result(String topic, int partition, RestoredPartition restored) {}
@@ -58,8 +75,9 @@ public final class RestoreFromStore {
         ListStoredTopicsRequest request =
                 ListStoredTopicsRequest.newBuilder().setClusterId(clusterId).build();
         Map<String, Map<String, StoredTopic>> clusters = new TreeMap<>();
-        for (StoredTopic topic :
-                node.call(BackupMethods.LIST_STORED_TOPICS, request, LONG_CALL).getTopicsList())
+        ListStoredTopicsResponse listed =
+                Retries.of(() -> node.call(BackupMethods.LIST_STORED_TOPICS, request, LONG_CALL));
+        for (StoredTopic topic : listed.getTopicsList())
             // A deleted topic whose objects are not removed yet may have the name of a later one.
             clusters.computeIfAbsent(topic.getClusterId(), first -> new TreeMap<>())
                     .merge(
@@ -78,6 +96,8 @@ public final class RestoreFromStore {
                             .collect(Collectors.joining(", "))
                     + ".");
         Map<String, StoredTopic> topics = clusters.values().iterator().next();
+        for (String folder : listed.getUnreadableFoldersList())
+            if (names.isEmpty() && clusters.containsKey(folder.split("/", -1)[0])) unreadableFolders.add(folder);
         for (String name : names)
             if (!topics.containsKey(name))
                 throw new BackupException(
@@ -87,15 +107,68 @@ public final class RestoreFromStore {
                 .toList();
     }
 
-    /** Refuses a restore that would fail halfway. Changes nothing. */
-    public void check(List<StoredTopic> topics) throws IOException, InterruptedException {
-        for (StoredTopic topic : topics) {
+    /** After {@link #find}: the folders of topics that cannot be restored, because none of their manifests can be read. */
+    public List<String> unreadableFolders() {
+        return unreadableFolders;
+    }
+
+    /** Refuses a restore that would fail halfway, and changes nothing. Returns the topics with the settings that they will get. */
+    public List<StoredTopic> check(List<StoredTopic> topics) throws IOException, InterruptedException {
+        RestoredRetention retention = new RestoredRetention(node);
+        Set<String> present =
+                node.call(Methods.LIST_TOPICS, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
+                        .map(TopicSummary::getName)
+                        .collect(Collectors.toSet());
+        List<StoredTopic> checked = new ArrayList<>();
+        for (StoredTopic stored : topics) {
+            StoredTopic topic = stored.toBuilder()
+                    .putAllConfig(retention.settings(stored.getConfigMap(), stored.getInheritedMap()))
+                    .build();
             if (!"true".equalsIgnoreCase(topic.getConfigOrDefault(TIERED, "").trim()))
                 throw new BackupException(
                         "A topic that is restored from the store stays tiered: " + TIERED + " must be true.");
-            node.call(
-                    Methods.CREATE_TOPIC, creation(topic).setValidateOnly(true).build());
+            if (present.contains(topic.getName()) && isBegun(topic)) begun.add(topic.getName());
+            else
+                node.call(
+                        Methods.CREATE_TOPIC,
+                        creation(topic).setValidateOnly(true).build());
+            checked.add(topic);
         }
+        return checked;
+    }
+
+    /** Whether the topic here is as a restore creates it: closed for records, not tiered yet, and empty. */
+    private boolean isBegun(StoredTopic stored) throws IOException, InterruptedException {
+        TopicDescription topic = describe(stored.getName());
+        Map<String, String> own = new HashMap<>();
+        for (var entry : topic.getConfigList())
+            if (entry.getSource().equals("topic")) own.put(entry.getName(), entry.getValue());
+        return "0".equals(own.get(SIZE_LIMIT))
+                && !own.containsKey(TIERED)
+                && topic.getPartitionsCount() == stored.getPartitions()
+                && awaitEnds(topic, partition -> 0).values().stream().allMatch(end -> end == 0);
+    }
+
+    private TopicDescription describe(String topic) throws IOException, InterruptedException {
+        DescribeTopicRequest request =
+                DescribeTopicRequest.newBuilder().setName(topic).build();
+        return Retries.of(() -> node.call(Methods.DESCRIBE_TOPIC, request)).getTopic();
+    }
+
+    /** See {@link RestoredRetention#check}. */
+    public List<String> checkRetention(List<StoredTopic> topics, StoredCut cut)
+            throws IOException, InterruptedException {
+        RestoredRetention retention = new RestoredRetention(node);
+        List<String> deletions = new ArrayList<>();
+        for (StoredTopic topic : topics)
+            if (cut.containsExtents(topic.getFolder()))
+                retention
+                        .check(
+                                topic.getName(),
+                                RestoredRetention.known(topic.getConfigMap(), topic.getInheritedMap()),
+                                cut.getExtentsOrThrow(topic.getFolder()))
+                        .ifPresent(deletions::add);
+        return deletions;
     }
 
     private static CreateTopicRequest.Builder creation(StoredTopic topic) {
@@ -113,81 +186,142 @@ public final class RestoreFromStore {
         return node.call(BackupMethods.CUT_STORED_TOPICS, request, LONG_CALL);
     }
 
-    /** Call it once, after {@link #check}. */
-    public List<Result> run(List<StoredTopic> topics, StoredCut cut, BackupListener listener)
+    /**
+     * Call it once, after {@link #check}.
+     *
+     * @param verifies whether the node downloads each segment and compares its checksums
+     */
+    public List<Result> run(List<StoredTopic> topics, StoredCut cut, boolean verifies, BackupListener listener)
             throws IOException, InterruptedException {
-        List<String> created = new ArrayList<>();
-        List<Result> results = new ArrayList<>();
+        List<Result> results;
         try {
-            for (StoredTopic topic : topics) {
-                node.call(
-                        Methods.CREATE_TOPIC,
-                        creation(topic)
-                                .removeConfig(TIERED)
-                                .putConfig(SIZE_LIMIT, "0")
-                                .build());
-                created.add(topic.getName());
-            }
-            for (StoredTopic topic : topics) results.addAll(restore(topic, cut, listener));
-            return results;
+            for (StoredTopic topic : topics)
+                if (!begun.contains(topic.getName()))
+                    node.call(
+                            Methods.CREATE_TOPIC,
+                            creation(topic)
+                                    .removeConfig(TIERED)
+                                    .putConfig(SIZE_LIMIT, "0")
+                                    .build());
+            RestoreStoredPartitionRequest terms = RestoreStoredPartitionRequest.newBuilder()
+                    .setCut(cut.toBuilder().clearExtents())
+                    .setSkipVerification(!verifies)
+                    .setRespondWithinMs(PROGRESS_MILLIS)
+                    .build();
+            results = copyAll(topics, terms, listener);
         } catch (IOException | ServerRefusedException failed) {
-            if (created.isEmpty()) throw failed;
-            throw new BackupException(
-                    String.valueOf(failed.getMessage()).replaceFirst("\\.?$", ".")
-                            + " The restore is not finished: delete " + Restore.named(created) + " and run it again.",
-                    failed);
+            throw unfinished(failed, "run the same command again to continue it");
+        }
+        try {
+            for (StoredTopic topic : topics)
+                alter(AlterTopicConfigRequest.newBuilder()
+                        .setName(topic.getName())
+                        .putAllSet(topic.getConfigMap())
+                        .putSet(SIZE_LIMIT, "0"));
+            for (StoredTopic topic : topics) open(topic, results);
+        } catch (IOException | ServerRefusedException failed) {
+            throw unfinished(
+                    failed,
+                    "delete "
+                            + Restore.named(
+                                    topics.stream().map(StoredTopic::getName).toList()) + " and run it again");
+        }
+        return results;
+    }
+
+    private static BackupException unfinished(Exception cause, String remedy) {
+        return new BackupException(
+                String.valueOf(cause.getMessage()).replaceFirst("\\.?$", ".") + " The restore is not finished: "
+                        + remedy + ".",
+                cause);
+    }
+
+    private List<Result> copyAll(List<StoredTopic> topics, RestoreStoredPartitionRequest terms, BackupListener listener)
+            throws IOException, InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(PARTITIONS_AT_A_TIME);
+        try {
+            List<Future<Result>> copies = new ArrayList<>();
+            for (StoredTopic topic : topics)
+                for (int partition = 0; partition < topic.getPartitions(); partition++) {
+                    RestoreStoredPartitionRequest request = terms.toBuilder()
+                            .setFolder(topic.getFolder())
+                            .setTopic(topic.getName())
+                            .setPartition(partition)
+                            .build();
+                    copies.add(threads.submit(() -> copy(request, listener)));
+                }
+            List<Result> results = new ArrayList<>();
+            for (Future<Result> copy : copies) results.add(copy.get());
+            return results;
+        } catch (ExecutionException failed) {
+            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+            throw new BackupException(String.valueOf(cause.getMessage()), cause);
+        } finally {
+            threads.shutdownNow();
         }
     }
 
-    private List<Result> restore(StoredTopic topic, StoredCut cut, BackupListener listener)
+    /** The time for retries begins anew with each progress. */
+    private Result copy(RestoreStoredPartitionRequest request, BackupListener listener)
             throws IOException, InterruptedException {
-        List<Result> results = new ArrayList<>();
-        for (int partition = 0; partition < topic.getPartitions(); partition++) {
-            RestoreStoredPartitionRequest request = RestoreStoredPartitionRequest.newBuilder()
-                    .setFolder(topic.getFolder())
-                    .setTopic(topic.getName())
-                    .setPartition(partition)
-                    .setCut(cut)
-                    .build();
-            RestoredPartition restored =
-                    Retries.of(() -> node.call(BackupMethods.RESTORE_STORED_PARTITION, request, LONG_CALL));
-            listener.copied(restored.getEndOffset() - restored.getStartOffset(), restored.getBytes());
-            results.add(new Result(topic.getName(), partition, restored));
+        long offsets = 0;
+        long bytes = 0;
+        while (true) {
+            long known = offsets;
+            RestoredPartition now = Retries.of(() -> awaitProgress(request, known));
+            long copied = now.getEndOffset() - now.getStartOffset();
+            synchronized (listener) {
+                listener.copied(copied - offsets, now.getBytes() - bytes);
+            }
+            if (!now.getRunning()) return new Result(request.getTopic(), request.getPartition(), now);
+            offsets = copied;
+            bytes = now.getBytes();
         }
-        alter(AlterTopicConfigRequest.newBuilder().setName(topic.getName()).putSet(TIERED, "true"));
-        awaitLeaders(topic.getName(), results);
+    }
+
+    private RestoredPartition awaitProgress(RestoreStoredPartitionRequest request, long knownOffsets)
+            throws InterruptedException {
+        while (true) {
+            RestoredPartition now = node.call(BackupMethods.RESTORE_STORED_PARTITION, request, LONG_CALL);
+            if (!now.getRunning() || now.getEndOffset() > knownOffsets) return now;
+        }
+    }
+
+    /** Lets the topic take records once each leader's log ends where the restored ones do. */
+    private void open(StoredTopic topic, List<Result> results) throws IOException, InterruptedException {
+        Map<Integer, Long> ends = new HashMap<>();
+        for (Result result : results)
+            if (result.topic().equals(topic.getName()))
+                ends.put(result.partition(), result.restored().getEndOffset());
+        awaitEnds(describe(topic.getName()), partition -> ends.getOrDefault(partition, 0L));
         AlterTopicConfigRequest.Builder open =
                 AlterTopicConfigRequest.newBuilder().setName(topic.getName());
         alter(
                 topic.containsConfig(SIZE_LIMIT)
                         ? open.putSet(SIZE_LIMIT, topic.getConfigOrThrow(SIZE_LIMIT))
                         : open.addRemove(SIZE_LIMIT));
-        return results;
     }
 
     private void alter(AlterTopicConfigRequest.Builder request) throws IOException, InterruptedException {
         Retries.of(() -> node.call(Methods.ALTER_CONFIG, request.build()));
     }
 
-    /** Waits until each leader's log ends where the restored records do. */
-    private void awaitLeaders(String topic, List<Result> results) throws IOException, InterruptedException {
-        String id = node.call(
-                        Methods.DESCRIBE_TOPIC,
-                        DescribeTopicRequest.newBuilder().setName(topic).build())
-                .getTopic()
-                .getId();
+    /** Waits until each partition has a leader whose log ends at its offset or later, and returns the ends. */
+    private Map<Integer, Long> awaitEnds(TopicDescription topic, IntToLongFunction atLeast)
+            throws IOException, InterruptedException {
         try (NodeClients nodes = new NodeClients(node, node::at)) {
-            Retries.of(() -> {
+            return Retries.of(() -> {
+                LogEnds leaders = new LogEnds(nodes.running());
                 Map<Integer, Long> ends = new HashMap<>();
-                for (AkkordClient each : nodes.running())
-                    for (var log : each.call(BackupMethods.LIST_LOG_ENDS, ListLogEndsRequest.getDefaultInstance())
-                            .getLogsList())
-                        if (log.getTopicId().equals(id)) ends.put(log.getPartition(), log.getHighWatermark());
-                for (Result result : results)
-                    if (ends.getOrDefault(result.partition(), -1L)
-                            < result.restored().getEndOffset())
-                        throw new Retries.NotNowException("the leader of " + topic + "-" + result.partition()
+                for (int partition = 0; partition < topic.getPartitionsCount(); partition++) {
+                    long end = leaders.of(topic.getId(), partition)
+                            .map(leader -> leader.log().getHighWatermark())
+                            .orElse(-1L);
+                    if (end < atLeast.applyAsLong(partition))
+                        throw new Retries.NotNowException("the leader of " + topic.getName() + "-" + partition
                                 + " does not serve the restored records");
+                    ends.put(partition, end);
+                }
                 return ends;
             });
         }

@@ -36,6 +36,7 @@ public final class TierCore {
     private @Nullable CatalogChange pending;
     private long journalNotBeforeMillis = Long.MIN_VALUE;
     private long deleteBelow;
+    private long discardFrom = Long.MAX_VALUE;
     private long publishedVersion = -1;
 
     private @Nullable TierEffect storeTask;
@@ -74,6 +75,7 @@ public final class TierCore {
         else if (event instanceof TierEvent.Tidied) onTidied();
         else if (event instanceof TierEvent.StoreFailed) onStoreFailed(nowMillis);
         else if (event instanceof TierEvent.TopicChanged) topicChanged = true;
+        else if (event instanceof TierEvent.DiscardFrom request) discardFrom = Math.min(discardFrom, request.offset());
         else if (event instanceof TierEvent.DeleteBelow request) deleteBelow = Math.max(deleteBelow, request.offset());
     }
 
@@ -147,6 +149,11 @@ public final class TierCore {
         sweepAtMillis = Math.min(sweepAtMillis, nowMillis + times.deleteDelayMillis());
     }
 
+    /** The catalog, unless the journal may have a later one. */
+    public @Nullable Catalog settledCatalog() {
+        return attached && reconciled && !journalBusy ? catalog : null;
+    }
+
     /** The effects that are due now. They are valid only if the replica still leads after this call has read {@code log}. */
     public List<TierEffect> next(LocalLog log, TopicSettings settings, long nowMillis) {
         List<TierEffect> effects = new ArrayList<>();
@@ -160,7 +167,11 @@ public final class TierCore {
         if (catalog.version() != publishedVersion || localStart > log.startOffset())
             effects.add(new TierEffect.Publish(catalog, localStart));
         publishedVersion = catalog.version();
-        if (attached && storeTask == null && uploaded == null && nowMillis >= storeNotBeforeMillis) {
+        if (attached
+                && discardFrom == Long.MAX_VALUE
+                && storeTask == null
+                && uploaded == null
+                && nowMillis >= storeNotBeforeMillis) {
             storeTask = storeEffect(log, settings, nowMillis);
             if (storeTask != null) effects.add(storeTask);
         }
@@ -175,6 +186,13 @@ public final class TierCore {
             CatalogChange repair = rules.reconcile(catalog, log);
             if (repair != null) return change(repair);
             reconciled = true;
+        }
+        if (discardFrom != Long.MAX_VALUE) {
+            uploaded = null;
+            return catalog.endOffset() <= discardFrom
+                    ? null
+                    : change(new CatalogChange(
+                            Math.min(catalog.startOffset(), discardFrom), discardFrom, SegmentList.EMPTY));
         }
         if (uploaded != null) {
             if (rules.isUnlisted(catalog, uploaded))

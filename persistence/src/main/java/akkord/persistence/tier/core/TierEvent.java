@@ -27,6 +27,9 @@ public sealed interface TierEvent {
     /** The topic's settings or its number of partitions have changed. The manifest has both. */
     record TopicChanged() implements TierEvent {}
 
+    /** A request to drop the segments that end above {@code offset}. Uploads and retention end for this leader epoch. */
+    record DiscardFrom(long offset) implements TierEvent {}
+
     /** A request to delete the records below a committed offset. */
     record DeleteBelow(long offset) implements TierEvent {}
 }

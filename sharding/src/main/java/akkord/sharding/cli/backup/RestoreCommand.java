@@ -2,6 +2,7 @@ package akkord.sharding.cli.backup;
 
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.LostRecords;
 import akkord.protocol.grpc.v1.StoredCut;
 import akkord.protocol.grpc.v1.StoredTopic;
 import akkord.sharding.backup.BackupFolder;
@@ -9,6 +10,7 @@ import akkord.sharding.backup.Restore;
 import akkord.sharding.backup.RestoreFromStore;
 import akkord.sharding.backup.SchemaRestore;
 import akkord.sharding.backup.SecurityBackup;
+import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +44,7 @@ import picocli.CommandLine.Spec;
             "",
             "The backup is checked first. Its topics must not be there; start their clients",
             "afterwards. Records keep their times, so retention may delete old ones at once.",
+            "The exit code is 1 if the store has lost records; all others are restored.",
             "",
             "Examples:",
             "  akkord restore /backups/monday",
@@ -106,6 +110,11 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "Also add the backup's users, ACLs and quotas. Users and quotas that exist are kept.")
     private boolean security;
 
+    @Option(
+            names = "--no-verify",
+            description = "With --from-store: let the store copy the segments without downloading and verifying them.")
+    private boolean skipsVerification;
+
     @Option(names = "--dry-run", description = "Check the backup and the cluster; change nothing.")
     private boolean dryRun;
 
@@ -118,6 +127,7 @@ public final class RestoreCommand implements Callable<Integer> {
             throw Invocation.misuse(spec, "--security needs a whole backup, without --topic or --from-store.");
         if (folder == null) return restoreFromStore();
         if (!clusterId.isEmpty()) throw Invocation.misuse(spec, "--cluster-id needs --from-store.");
+        if (skipsVerification) throw Invocation.misuse(spec, "--no-verify needs --from-store.");
         BackupFolder files = new BackupFolder(folder);
         BackupContents contents = asAsked(files.verified(topics));
         try (AkkordClient node = connection.open();
@@ -126,6 +136,7 @@ public final class RestoreCommand implements Callable<Integer> {
             SchemaRestore registry = new SchemaRestore(node, files, contents, subject -> isRestored(subject, contents));
             SecurityBackup users = security && contents.hasSecurity() ? new SecurityBackup(node, files) : null;
             restore.check();
+            restore.deletions().forEach(output::remark);
             if (users != null) users.check();
             if (schemas() != SchemaChoice.NONE) registry.check();
             if (!dryRun && schemas() != SchemaChoice.NONE) registry.run(System.currentTimeMillis());
@@ -159,27 +170,52 @@ public final class RestoreCommand implements Callable<Integer> {
         PrintWriter out = Invocation.out(spec);
         try (AkkordClient node = connection.open()) {
             RestoreFromStore restore = new RestoreFromStore(node);
-            List<StoredTopic> stored =
-                    restore.find(clusterId, topics).stream().map(this::asAsked).toList();
-            restore.check(stored);
+            List<StoredTopic> stored = restore.check(
+                    restore.find(clusterId, topics).stream().map(this::asAsked).toList());
             StoredCut cut = restore.cut(stored);
+            List<String> deletions = restore.checkRetention(stored, cut);
+            List<String> losses = new ArrayList<>();
+            for (String unreadable : restore.unreadableFolders())
+                losses.add("the topic in the store's folder " + unreadable + ", which has no readable manifest");
             if (dryRun) printStored(stored, out);
             else {
                 if (schemas() != SchemaChoice.NONE) SchemaRestore.skipIds(node, System.currentTimeMillis());
                 List<RestoreFromStore.Result> results;
                 try (BackupOutput output = new BackupOutput(Invocation.err(spec))) {
-                    results = restore.run(stored, cut, output);
+                    results = restore.run(stored, cut, !skipsVerification, output);
                 }
                 printRestored(results, out);
+                results.forEach(result -> addLosses(result, losses));
             }
-            out.println((dryRun ? "Would restore " : "Restored ") + Quantities.count(stored.size(), "topic")
-                    + " of cluster " + stored.get(0).getClusterId()
-                    + (cut.getUntilMs() > 0
-                            ? ", with every record and transaction before " + Instant.ofEpochMilli(cut.getUntilMs())
-                                    + "."
-                            : "; a partition has uploaded nothing, so no transaction is known to be whole."));
+            losses.forEach(loss -> out.println("Left out: " + loss + "."));
+            deletions.forEach(deletion -> out.println("Note: " + deletion + "."));
+            String summary = (dryRun ? "Would restore " : "Restored ") + Quantities.count(stored.size(), "topic")
+                    + " of cluster " + stored.get(0).getClusterId();
+            if (!losses.isEmpty())
+                throw new CommandFailedException(
+                        summary + ", without what is named above. A transaction that had records there is incomplete.");
+            out.println(summary + completeness(cut));
         }
         return 0;
+    }
+
+    private String completeness(StoredCut cut) {
+        if (cut.getUntilMs() <= 0)
+            return "; a partition has uploaded nothing, so it is not known up to when they are complete.";
+        Instant until = Instant.ofEpochMilli(cut.getUntilMs());
+        return dryRun || skipsVerification
+                ? ", which were uploaded up to " + until + ". The segments were not verified."
+                : ", with every record before " + until + ".";
+    }
+
+    private static void addLosses(RestoreFromStore.Result result, List<String> losses) {
+        String partition = result.topic() + "-" + result.partition();
+        for (LostRecords lost : result.restored().getLostList())
+            losses.add("the offsets " + lost.getStartOffset() + " to " + (lost.getEndOffset() - 1) + " of " + partition
+                    + ": " + lost.getCause());
+        if (result.restored().getLacksManifest())
+            losses.add("any records of " + partition + " from offset "
+                    + result.restored().getEndOffset() + " on: it has no readable manifest");
     }
 
     private static void printStored(List<StoredTopic> stored, PrintWriter out) {

@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
             "",
             "Stop the source's producers and consumers first. The command waits until all",
             "records and offsets are here. If it is interrupted, run it again.",
+            "The exit code is 1 if the source has data that is missing here.",
             "",
             "Example:",
             "  akkord mirror promote old"
@@ -115,6 +116,9 @@ final class MirrorPromoteCommand implements Callable<Integer> {
             out.println("Nothing is missing: all records are here, and the offsets of "
                     + Quantities.count(checked.getGroups(), "group") + ".");
         MirrorText.printNotes(checked.getNotesList(), out);
+        if (checked.getIsChecked() && !checked.getIsComplete())
+            throw new CommandFailedException(
+                    "The topics are promoted, but the source may have data that is missing here: keep it until you have read the notes above.");
         return 0;
     }
 }

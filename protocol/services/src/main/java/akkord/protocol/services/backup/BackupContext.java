@@ -1,5 +1,6 @@
 package akkord.protocol.services.backup;
 
+import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.grpc.v1.BackupsClient;
@@ -33,4 +34,5 @@ public record BackupContext(
         PeerClients<BackupsClient> peers,
         SecurityCopies security,
         int requestBytesMax,
-        Predicate<TopicImage> isCompacted) {}
+        Predicate<TopicImage> isCompacted,
+        LiveSettings settings) {}

@@ -6,6 +6,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.backup.StoredTopics;
+import akkord.protocol.config.InheritedRetention;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
 import akkord.protocol.controller.ControllerCommand.ConfigOp;
@@ -49,6 +50,7 @@ import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.security.SecurityCopies;
 import akkord.protocol.transaction.TransactionListing;
 import akkord.protocol.transaction.TransactionPhase;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -149,6 +151,9 @@ public final class BackupsService implements Backups {
                 .setReplicationFactor(replicas)
                 .putAllConfig(copied(topic.config()))
                 .setCompacted(context.isCompacted().test(topic));
+        if (context.metadata().image().allows(Feature.INHERITED_RETENTION))
+            described.putAllInherited(
+                    InheritedRetention.of(topic.config(), context.settings().now()));
         for (int number = 0; number < topic.partitions().size(); number++)
             described.addPartitionsBuilder().setPartition(number);
         return described.build();
@@ -196,7 +201,12 @@ public final class BackupsService implements Backups {
 
     @Override
     public CompletionStage<RestoreResponse> restoreSettings(RestoreSettingsRequest in) {
-        return alter(new ConfigChange(null, ALL_NODES, false, set(in.getConfigMap())));
+        RestoreResponse response = RestoreResponse.newBuilder()
+                .putAllTopicDefaults(
+                        InheritedRetention.of(Map.of(), context.settings().now()))
+                .build();
+        return alter(new ConfigChange(null, ALL_NODES, false, set(in.getConfigMap())))
+                .thenApply(altered -> response);
     }
 
     private StoredTopics stored() {
@@ -213,37 +223,32 @@ public final class BackupsService implements Backups {
         return stored().list(in.getClusterId()).thenApply(topics -> {
             ListStoredTopicsResponse.Builder response = ListStoredTopicsResponse.newBuilder();
             for (StoredTopics.Topic topic : topics)
-                response.addTopicsBuilder()
-                        .setClusterId(topic.clusterId())
-                        .setFolder(topic.folder())
-                        .setName(topic.name())
-                        .setPartitions(topic.partitions())
-                        .setReplicationFactor(topic.replicationFactor())
-                        .putAllConfig(copied(topic.config()))
-                        .setCompleteUntilMs(topic.completeUntilMillis());
+                if (topic.name().isEmpty()) response.addUnreadableFolders(topic.folder());
+                else
+                    response.addTopicsBuilder()
+                            .putAllInherited(topic.inherited())
+                            .setClusterId(topic.clusterId())
+                            .setFolder(topic.folder())
+                            .setName(topic.name())
+                            .setPartitions(topic.partitions())
+                            .setReplicationFactor(topic.replicationFactor())
+                            .putAllConfig(copied(topic.config()))
+                            .setCompleteUntilMs(topic.completeUntilMillis());
             return response.build();
         });
     }
 
     @Override
     public CompletionStage<StoredCut> cutStoredTopics(CutStoredTopicsRequest in) {
-        return stored().cut(in.getFoldersList()).thenApply(cut -> StoredCut.newBuilder()
-                .setUntilMs(cut.untilMillis())
-                .putAllLastWhole(cut.lastWhole())
-                .build());
+        return stored().survey(in.getFoldersList()).thenApply(StoredMessages::of);
     }
 
     @Override
     public CompletionStage<RestoredPartition> restoreStoredPartition(RestoreStoredPartitionRequest in) {
-        StoredTopics.Cut cut =
-                new StoredTopics.Cut(in.getCut().getUntilMs(), in.getCut().getLastWholeMap());
-        return stored().restore(in.getFolder(), in.getTopic(), in.getPartition(), cut)
-                .thenApply(restored -> RestoredPartition.newBuilder()
-                        .setStartOffset(restored.startOffset())
-                        .setEndOffset(restored.endOffset())
-                        .setBytes(restored.bytes())
-                        .setAbortedTransactions(restored.abortedTransactions())
-                        .build());
+        Duration within = in.getRespondWithinMs() == 0
+                ? null
+                : Duration.ofMillis(Integer.toUnsignedLong(in.getRespondWithinMs()));
+        return stored().restore(StoredMessages.order(in), within).thenApply(StoredMessages::of);
     }
 
     private static List<ConfigOp> set(Map<String, String> config) {

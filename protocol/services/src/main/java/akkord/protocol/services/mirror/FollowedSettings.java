@@ -4,6 +4,7 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.ConfigKey;
 import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.metadata.MirrorImage;
@@ -59,6 +60,7 @@ final class FollowedSettings {
 
     List<ControllerCommand.ConfigOp> changes(Map<String, String> present, Map<String, SourceCalls.Setting> source) {
         Map<String, String> wanted = wanted(names, source);
+        if (isCompactedOnlyAtSource(present, source)) keepUncompacted(wanted, source);
         List<ControllerCommand.ConfigOp> changes = new ArrayList<>();
         for (String name : names) {
             String value = wanted.get(name);
@@ -82,5 +84,23 @@ final class FollowedSettings {
                 wanted.put(name, setting.value());
         }
         return wanted;
+    }
+
+    /** A tiered topic cannot be compacted. */
+    static boolean isCompactedOnlyAtSource(Map<String, String> present, Map<String, SourceCalls.Setting> source) {
+        return TieredTopics.isEnabled(present) && policy(source).contains("compact");
+    }
+
+    private static String policy(Map<String, SourceCalls.Setting> source) {
+        SourceCalls.Setting policy = source.get("cleanup.policy");
+        return policy == null ? "" : policy.value();
+    }
+
+    /** Retention does not apply to a source that only compacts, so it must not apply here after the promotion. */
+    private static void keepUncompacted(Map<String, String> wanted, Map<String, SourceCalls.Setting> source) {
+        wanted.put("cleanup.policy", "delete");
+        if (policy(source).contains("delete")) return;
+        for (String limit : List.of("retention.ms", "retention.bytes", "akkord.topic.retention.bytes"))
+            wanted.put(limit, "-1");
     }
 }

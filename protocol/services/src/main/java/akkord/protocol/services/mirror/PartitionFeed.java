@@ -12,6 +12,7 @@ import akkord.protocol.metadata.MirroredTopic.Phase;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.services.mirror.core.MirrorEffect;
 import akkord.protocol.services.mirror.core.PartitionMirror;
@@ -225,7 +226,7 @@ final class PartitionFeed {
             } else if (effect instanceof MirrorEffect.DeleteBelow delete) {
                 local.actor()
                         .tell(new PartitionCommand.DeleteRecords(
-                                delete.offset(), deadline, result -> done(effect, result.why())));
+                                delete.offset(), deadline, true, result -> done(effect, result.why())));
             } else if (effect instanceof MirrorEffect.Truncate truncate) {
                 local.actor()
                         .tell(new PartitionCommand.TruncateCopied(
@@ -299,6 +300,8 @@ final class PartitionFeed {
     }
 
     private void publish() {
+        LogReader log = local.view().log();
+        if (log != null && core.isWritten() && core.completeMillis() > 0) log.copiedUntil(core.completeMillis());
         long seenEnd = watchedEnd >= 0 ? watchedEnd : core.sourceEndOffset();
         progress = new Progress(
                 state(),
@@ -332,6 +335,7 @@ final class PartitionFeed {
                 .setPartition(partition.partition())
                 .setState(now.state())
                 .setEndOffset(end)
+                .setStartOffset(local.view().logStartOffset())
                 .setSourceEndOffset(now.sourceEnd())
                 .setLagRecords(lag)
                 .setLagMs(lag == 0 && isFresh ? 0 : age)

@@ -133,6 +133,9 @@ final class Promotion {
             List<MirrorPartition> partitions = measure(topics);
             checkCopied(partitions, ends);
             checkAudited(deleted);
+            boolean hasAll =
+                    noteLackedRecords(partitions, offsets(source, sync.metadata, topics, SourceClient.Bound.START))
+                            && (!isForAll() || sync.coversAll());
             checkEqual(
                     ends,
                     offsets(source, sync.metadata, topics, SourceClient.Bound.LAST_STABLE),
@@ -156,6 +159,7 @@ final class Promotion {
                 finish();
             } finally {
                 noteLateWrites(source, sync.metadata, topics, ends);
+                if (!hasAll) response.setIsComplete(false);
             }
         }
     }
@@ -227,6 +231,19 @@ final class Promotion {
             missing += end - partition.getEndOffset();
         }
         if (missing > 0) throw new NotYet(missing + " records that are not copied yet");
+    }
+
+    /** Returns whether each log here begins no later than the source's. */
+    private boolean noteLackedRecords(List<MirrorPartition> partitions, Map<TopicPartition, Long> sourceStarts) {
+        boolean hasAll = true;
+        for (MirrorPartition partition : partitions) {
+            long sourceStart = sourceStarts.getOrDefault(TargetCluster.key(partition), Long.MAX_VALUE);
+            if (partition.getStartOffset() <= sourceStart) continue;
+            hasAll = false;
+            response.addNotes("the offsets from " + sourceStart + " to " + (partition.getStartOffset() - 1) + " of "
+                    + TargetCluster.key(partition) + " are only at the source");
+        }
+        return hasAll;
     }
 
     /** A leader reports its stop until it has learned of a {@code resume}. */

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -33,6 +34,9 @@ final class TopicSync {
 
     private static final Pattern OLD_FORMAT = Pattern.compile("0\\.(8|9|10)\\..*");
 
+    /** These hold the source's topic ids and fences, so a copy of their records would be wrong here. */
+    private static final Set<String> NODES_OWN = Set.of("__live_queries", "__mqtt_state", "__mqtt_retained");
+
     final SourceMetadata metadata;
     /** The source's topics that can be copied, and are not here yet. */
     final List<NewTopic> missing = new ArrayList<>();
@@ -40,6 +44,12 @@ final class TopicSync {
     final List<TopicImage> foreign = new ArrayList<>();
     /** Why topics or their changes do not follow. */
     final List<String> problems = new ArrayList<>();
+
+    /** Differences from the source that lose no record. */
+    private final List<String> remarks = new ArrayList<>();
+
+    /** The source's durable queues that match the mirror's pattern. */
+    private final List<String> queues = new ArrayList<>();
 
     private final TargetCluster target;
     private final MirrorImage mirror;
@@ -58,7 +68,7 @@ final class TopicSync {
         for (SourceTopic topic : metadata.topics().values()) {
             TopicImage local = image.topics().get(topic.name());
             boolean isOurs = local != null && local.isOfMirror(mirror.name());
-            if (isOurs ? isFollowing(local, topic) : !isInternal(topic) && pattern.test(topic.name()))
+            if (isOurs ? isFollowing(local, topic) : !isInternal(topic, mirror) && pattern.test(topic.name()))
                 names.add(topic.name());
         }
         Map<String, SourceResult<Map<String, SourceCalls.Setting>>> settings = source.settings(metadata, names);
@@ -74,9 +84,10 @@ final class TopicSync {
         }
     }
 
-    /** Akkord's own topics, and those of Kafka and its tools, begin with two underscores. */
-    private static boolean isInternal(SourceTopic topic) {
-        return topic.internal() || topic.name().startsWith("__");
+    /** Akkord's own topics, and those of Kafka and its tools, begin with two underscores. A pattern that spells those out asks for such topics. */
+    private static boolean isInternal(SourceTopic topic, MirrorImage mirror) {
+        if (topic.internal() || NODES_OWN.contains(topic.name())) return true;
+        return topic.name().startsWith("__") && !mirror.topics().contains("__");
     }
 
     private static boolean isFollowing(@Nullable TopicImage local, SourceTopic source) {
@@ -95,7 +106,10 @@ final class TopicSync {
         TopicImage local = image.topics().get(name);
         SourceCalls.Setting format = settings.get("message.format.version");
         // The records of a durable queue mean nothing without its keeper's state.
-        if (settings.containsKey(TopicSettings.QUEUE_KEY)) return;
+        if (settings.containsKey(TopicSettings.QUEUE_KEY)) {
+            queues.add(name);
+            return;
+        }
         if (format != null && OLD_FORMAT.matcher(format.value()).matches()) {
             problems.add("topic " + name + " has message.format.version " + format.value()
                     + ", and a mirror needs 0.11 or later");
@@ -110,6 +124,9 @@ final class TopicSync {
         } else {
             if (topic.partitions().size() > local.partitions().size())
                 grown.add(new MorePartitions(name, topic.partitions().size(), List.of(), mirror.name()));
+            if (FollowedSettings.isCompactedOnlyAtSource(local.config(), settings))
+                remarks.add("topic " + name
+                        + " is compacted at the source; here it is tiered, and keeps the older values of its keys");
             List<ControllerCommand.ConfigOp> changes = followed.changes(local.config(), settings);
             if (!changes.isEmpty()) changed.add(new ConfigChange(name, null, false, changes));
         }
@@ -142,9 +159,16 @@ final class TopicSync {
         }
     }
 
-    /** The problems, and the foreign topics. */
+    /** Whether every topic that the mirror's pattern names follows the source. */
+    boolean coversAll() {
+        return problems.isEmpty() && foreign.isEmpty() && queues.isEmpty();
+    }
+
+    /** The problems, the topics that are left out, and the differences from the source. */
     List<String> notes() {
         List<String> notes = new ArrayList<>(problems);
+        notes.addAll(remarks);
+        for (String queue : queues) notes.add("topic " + queue + " is not mirrored, because it stores a durable queue");
         for (TopicImage topic : foreign)
             notes.add("topic " + topic.name() + " is not mirrored, because it exists here already");
         return notes;

@@ -75,6 +75,7 @@ final class Verification {
                 next = step(source, metadata, next, below);
             boolean done = next >= below || comparison.differs();
             String difference = comparison.difference();
+            if (done && difference.isEmpty() && !isPromoted) difference = lackedRecords(source, metadata);
             if (done && difference.isEmpty() && localEnd > sourceEnd && !isPromoted)
                 difference = "the source ends at offset " + sourceEnd + ", and this log at " + localEnd;
             return VerifyMirrorResponse.newBuilder()
@@ -88,6 +89,15 @@ final class Verification {
                     .setLagRecords(Math.max(0, sourceEnd - localEnd))
                     .build();
         }
+    }
+
+    /** The start here is read first: it follows the source's, so it is above a later reading only if records were lost. */
+    private String lackedRecords(SourceCalls source, SourceMetadata metadata) throws SourceException {
+        long start = log.startOffset();
+        long sourceStart = offset(source, metadata, SourceClient.Bound.START);
+        return start > sourceStart
+                ? "the offsets from " + sourceStart + " to " + (start - 1) + " are only at the source"
+                : "";
     }
 
     private long offset(SourceCalls source, SourceMetadata metadata, SourceClient.Bound bound) throws SourceException {

@@ -483,7 +483,8 @@ public final class NodeServices {
                         new SecurityCopies(securityAdmin(context, settings)),
                         context.broker().requestBytesMax(),
                         topic -> configs.of(topic).cleanupPolicy().compacts()
-                                || topic.config().containsKey(QueueConfig.KEY)));
+                                || topic.config().containsKey(QueueConfig.KEY),
+                        context.settings()));
     }
 
     private static MirrorContext forMirrors(

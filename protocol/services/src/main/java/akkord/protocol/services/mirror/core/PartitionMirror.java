@@ -152,6 +152,11 @@ public final class PartitionMirror {
         return completeMillis;
     }
 
+    /** Whether the log has all that was sent to it, and is known to be the source's. */
+    public boolean isWritten() {
+        return state == State.COPYING && log.endOffset() >= position;
+    }
+
     /** Whether the partition has caught up and waits for {@link #beginAudit}. An audit takes memory, so the shell limits their number. */
     public boolean awaitsAudit() {
         return terms.needsAudit() && audit == null && state == State.COPYING && position >= sourceEnd;

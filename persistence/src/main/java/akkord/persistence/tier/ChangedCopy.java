@@ -4,8 +4,10 @@ import akkord.persistence.store.Content;
 import akkord.persistence.store.ObjectStore;
 import akkord.persistence.tier.SegmentIndex.Chunk;
 import akkord.persistence.tier.core.RemoteSegment;
+import akkord.protocol.batch.CopiedBatches;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,10 +18,10 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * The batches of a remote segment, with some commit markers turned into abort markers. Each pass downloads and verifies the source
+ * The batches of a remote segment, with some commit markers turned into abort markers, and empty batches in place of lost ones. Each pass downloads and verifies the source
  * again, so that only one chunk is in memory.
  */
-final class AbortingCopy implements Content {
+final class ChangedCopy implements Content {
 
     private final ObjectStore store;
     private final TierKey key;
@@ -28,9 +30,10 @@ final class AbortingCopy implements Content {
     private final Set<Long> markerOffsets;
     private final List<Chunk> chunks = new ArrayList<>();
     private final CRC32C crc = new CRC32C();
+    private int length;
 
     /** Reads the whole segment to compute the new checksums. */
-    AbortingCopy(
+    ChangedCopy(
             ObjectStore store, TierKey key, RemoteSegment segment, List<Chunk> sourceChunks, Set<Long> markerOffsets)
             throws IOException {
         this.store = store;
@@ -45,18 +48,31 @@ final class AbortingCopy implements Content {
                     chunk.baseOffset(),
                     chunk.endOffset(),
                     chunk.maxTimestamp(),
-                    chunk.position(),
-                    chunk.bytes(),
+                    length,
+                    bytes.length,
                     SegmentIndex.crc(bytes, bytes.length)));
+            length += bytes.length;
         }
     }
 
     private ByteBuffer rewritten(Chunk chunk) throws IOException {
+        if (chunk.isLost()) return fillers(chunk);
         ByteBuffer batches = SegmentIndex.fetch(store, key, segment, chunk);
         for (int at = 0; at < batches.limit(); at += RecordBatch.sizeInBytes(batches, at))
             if (MarkerBatch.is(batches, at) && markerOffsets.contains(RecordBatch.baseOffset(batches, at)))
                 MarkerBatch.setAbort(batches, at);
         return batches;
+    }
+
+    private static ByteBuffer fillers(Chunk lost) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (long offset = lost.baseOffset(); offset < lost.endOffset(); offset += CopiedBatches.BATCH_OFFSETS_MAX) {
+            ByteBuffer filler = CopiedBatches.filler(
+                    offset, (int) Math.min(lost.endOffset() - offset, CopiedBatches.BATCH_OFFSETS_MAX));
+            RecordBatch.setPartitionLeaderEpoch(filler, 0, 0);
+            out.writeBytes(filler.array());
+        }
+        return ByteBuffer.wrap(out.toByteArray());
     }
 
     /** The chunks for the copy's index. */
@@ -66,7 +82,7 @@ final class AbortingCopy implements Content {
 
     @Override
     public long length() {
-        return segment.bytes();
+        return length;
     }
 
     @Override

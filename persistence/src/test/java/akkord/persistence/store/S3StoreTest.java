@@ -1,0 +1,97 @@
+package akkord.persistence.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The requests that a bucket gets, against a small server on the loopback address. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class S3StoreTest {
+
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<AutoCloseable> open = new ArrayList<>();
+
+    @BeforeAll
+    static void askNoMetadataService() {
+        System.setProperty("aws.disableEc2Metadata", "true");
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable one : open) one.close();
+    }
+
+    private ObjectStore store(String settings, HttpHandler handler) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", handler);
+        server.start();
+        open.add(() -> server.stop(0));
+        ObjectStore store = StoreSettings.from(ConfigFactory.parseString(
+                                "akkord.store { bucket = b, region = us-east-1, access-key-id = a, secret-access-key = s, endpoint = \"http://127.0.0.1:"
+                                        + server.getAddress().getPort() + "\", " + settings + " }")
+                        .withFallback(ConfigFactory.defaultReference()))
+                .open();
+        open.add(store);
+        return store;
+    }
+
+    private void answerAsVersionedBucket(HttpExchange exchange) throws IOException {
+        exchange.getRequestBody().readAllBytes();
+        StringBuilder request = new StringBuilder(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+        for (String header :
+                List.of("server-side-encryption", "server-side-encryption-aws-kms-key-id", "storage-class"))
+            for (String value : exchange.getRequestHeaders().getOrDefault("x-amz-" + header, List.of()))
+                request.append(' ').append(value);
+        requests.add(request.toString());
+        exchange.getResponseHeaders().add("x-amz-version-id", "v" + requests.size());
+        exchange.sendResponseHeaders(200, -1);
+        exchange.close();
+    }
+
+    @Test
+    void anUploadThatTheStoreStopsReadingFails() throws IOException {
+        ObjectStore store = store("timeout = 200 ms", neverRead -> {});
+
+        assertThatThrownBy(() -> store.put("segment.log", Content.of(new byte[24 << 20])))
+                .isInstanceOfSatisfying(StoreException.class, failed -> assertThat(failed.kind())
+                        .isEqualTo(StoreException.Kind.UNAVAILABLE));
+    }
+
+    @Test
+    void allObjectsAreEncryptedAndRecordsGetTheStorageClass() throws IOException {
+        ObjectStore store = store(
+                "server-side-encryption = \"aws:kms\", kms-key-id = key-1, storage-class = STANDARD_IA",
+                this::answerAsVersionedBucket);
+
+        store.put("0.log", Content.of(new byte[1]));
+        store.put("0.index", Content.of(new byte[1]));
+
+        assertThat(requests).containsExactly("PUT /b/0.log aws:kms key-1 STANDARD_IA", "PUT /b/0.index aws:kms key-1");
+    }
+
+    @Test
+    void aShortLivedObjectLeavesNoVersionAndNoDeleteMarker() throws IOException {
+        ObjectStore store = store("prefix = \"\"", this::answerAsVersionedBucket);
+
+        store.putShortLived("claim", Content.of(new byte[1]));
+        store.putShortLived("claim", Content.of(new byte[1]));
+        store.delete("claim");
+
+        assertThat(requests)
+                .containsExactly(
+                        "PUT /b/claim", "PUT /b/claim", "DELETE /b/claim?versionId=v1", "DELETE /b/claim?versionId=v2");
+    }
+}
