@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -35,7 +37,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Cases in which a client of three nodes could wait for ever. The cluster removes no node here, so a removal ends no wait. */
+/** Cases in which a client of three nodes could wait for ever or get no result. The cluster removes no node here, so a removal ends no wait. */
 @Tag("faults")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class StallsTest {
@@ -108,6 +110,25 @@ final class StallsTest {
         }
     }
 
+    /** Each partition has one replica, so the coordinator's node lacks two of them. */
+    @Test
+    @Order(1)
+    void theLagOfAShareGroupIsKnownForPartitionsOnOtherNodes() throws Exception {
+        admin.createTopics(List.of(new NewTopic("spread", Map.of(0, List.of(1), 1, List.of(2), 2, List.of(3)))))
+                .all()
+                .get();
+        Map<TopicPartition, Long> starts = new HashMap<>();
+        for (int partition = 0; partition < NODES; partition++) starts.put(new TopicPartition("spread", partition), 0L);
+        for (TopicPartition partition : starts.keySet()) send(partition, "unread");
+        admin.alterShareGroupOffsets("lagging", starts).all().get();
+        assertThat(admin.listShareGroupOffsets(Map.of("lagging", new ListShareGroupOffsetsSpec()))
+                        .partitionsToOffsetInfo("lagging")
+                        .get()
+                        .values())
+                .hasSize(NODES)
+                .allSatisfy(offset -> assertThat(offset.lag()).contains(1L));
+    }
+
     @Test
     @Order(2)
     void aConsumerLeavesALeaderThatIsCutOffFromTheOtherNodes() throws Exception {
@@ -158,7 +179,8 @@ final class StallsTest {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", cluster.node(1).kafkaServer());
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            producer.send(new ProducerRecord<>(partition.topic(), value)).get();
+            producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), null, value))
+                    .get();
         }
     }
 

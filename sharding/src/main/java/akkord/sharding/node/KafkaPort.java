@@ -5,6 +5,7 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.domain.ListenerAddress;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.kafka.KafkaDoor;
 import akkord.protocol.door.kafka.KafkaDoorContext;
 import akkord.protocol.door.kafka.KafkaDoorSettings;
@@ -21,28 +22,33 @@ import akkord.protocol.partition.LogFolders;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
+import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.share.ShareAccess;
 import akkord.protocol.transaction.TransactionAccess;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Wires the Kafka door. It reaches partitions and coordinators directly, without the services, so that it can send from files. */
 final class KafkaPort {
 
     private KafkaPort() {}
 
-    static Door prepare(NodeParts node) {
+    /** @param services not awaited here, so that the door is prepared while they are built */
+    static Door prepare(NodeParts node, Supplier<NodeServices> services) {
         LiveSettings live = node.context().settings();
         KafkaDoor.Prepared prepared = KafkaDoor.prepare(
-                inside(node), KafkaDoorSettings.of(node.effective().getConfig("akkord.kafka"), live.file(), live::now));
+                inside(node, services),
+                KafkaDoorSettings.of(node.effective().getConfig("akkord.kafka"), live.file(), live::now));
         return () -> prepared.bind(node.listeners().ports()).thenApply(OpenPort::new);
     }
 
-    private static NodeView inside(NodeParts node) {
+    private static NodeView inside(NodeParts node, Supplier<NodeServices> services) {
         DoorContext context = node.context();
         return new NodeView(
                 context.nodeId(),
@@ -59,7 +65,8 @@ final class KafkaPort {
                 context.security().quotas(),
                 NodeMemory.of(node.system()),
                 context.batchValidator(node.system()),
-                node.quorum());
+                node.quorum(),
+                services);
     }
 
     private record OpenPort(KafkaDoor door) implements Door.Open {
@@ -102,12 +109,20 @@ final class KafkaPort {
             QuotaLedger quotas,
             MemoryBudget memory,
             BatchValidator validator,
-            Supplier<JournalQuorum> journal)
+            Supplier<JournalQuorum> journal,
+            Supplier<NodeServices> services)
             implements KafkaDoorContext {
 
         @Override
         public JournalQuorum quorum() {
             return journal.get();
+        }
+
+        @Override
+        public CompletionStage<Map<TopicPartition, Long>> highWatermarks(List<TopicPartition> remote) {
+            return services.get().ownClient().topics().bounds(remote).thenApply(bounds -> bounds.entrySet().stream()
+                    .collect(Collectors.toMap(
+                            Map.Entry::getKey, each -> each.getValue().highWatermark())));
         }
 
         @Override

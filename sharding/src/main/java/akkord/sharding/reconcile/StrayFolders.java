@@ -39,12 +39,12 @@ public enum StrayFolders {
     }
 
     /**
-     * Keeps a log with a newer epoch than the metadata's. Restored metadata may predate the partition's move here, and
-     * this may be the only copy.
+     * A move away from this node begins a new leader epoch, so a log that has the metadata's epoch or a later one is kept.
+     * Restored metadata may predate the partition's move here, and this may be the only copy.
      */
     private static StrayFolders of(TopicImage topic, int partition, int lastEpoch, int nodeId) {
         if (isReplica(topic, partition, nodeId)) return ASSIGNED;
-        return lastEpoch > topic.partitions().get(partition).leaderEpoch() ? KEEP : DELETE;
+        return lastEpoch >= topic.partitions().get(partition).leaderEpoch() ? KEEP : DELETE;
     }
 
     private static boolean isReplica(TopicImage topic, int partition, int nodeId) {

@@ -31,7 +31,7 @@ class StrayFoldersTest {
                             Map.of(),
                             List.of(
                                     new PartitionImage(1, 0, 0, List.of(1), List.of(1)),
-                                    new PartitionImage(2, 0, 0, List.of(2), List.of(2))))),
+                                    new PartitionImage(2, 1, 1, List.of(2), List.of(2))))),
             Map.of());
 
     private static StrayFolders of(int partition, @Nullable TopicId topic) {
@@ -56,7 +56,8 @@ class StrayFoldersTest {
 
     /** A controller restored from a copy may say that a node does not hold what was moved there since. */
     @Test
-    void recordsOfAnEpochThatTheClusterDoesNotKnowStay() {
+    void recordsOfAnEpochThatHasNotEndedStay() {
+        assertThat(of(1, ORDERS, 2)).isEqualTo(StrayFolders.KEEP);
         assertThat(of(1, ORDERS, 1)).isEqualTo(StrayFolders.KEEP);
         assertThat(of(1, DELETED, 1)).isEqualTo(StrayFolders.DELETE);
     }

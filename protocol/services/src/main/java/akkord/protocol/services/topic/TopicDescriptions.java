@@ -1,6 +1,7 @@
 package akkord.protocol.services.topic;
 
 import akkord.protocol.config.ConfigKey;
+import akkord.protocol.config.LiveSettings;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicPartition;
@@ -13,6 +14,7 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.partition.TierStatus;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Describes topics from the metadata, with offsets and sizes for the partitions that this node leads. */
@@ -91,6 +93,10 @@ final class TopicDescriptions {
     private String source(ConfigKey key, TopicImage topic) {
         if (topic.config().containsKey(key.name())) return "topic";
         String broker = key.brokerName();
-        return broker != null && context.settings().now().isSet(broker) ? "file" : "default";
+        if (broker == null) return "default";
+        Map<Integer, Map<String, String>> dynamic = context.metadata().image().nodeConfig();
+        if (dynamic.getOrDefault(context.nodeId(), Map.of()).containsKey(broker)) return "node";
+        if (dynamic.getOrDefault(LiveSettings.ALL_NODES, Map.of()).containsKey(broker)) return "cluster";
+        return context.settings().now().isSet(broker) ? "file" : "default";
     }
 }

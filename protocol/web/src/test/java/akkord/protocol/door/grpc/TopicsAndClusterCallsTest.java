@@ -17,6 +17,7 @@ import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import io.grpc.Status.Code;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TopicsAndClusterCallsTest extends DoorCalls {
@@ -113,5 +114,19 @@ class TopicsAndClusterCallsTest extends DoorCalls {
                         HealthCheckResponse.getDefaultInstance()),
                 Code.NOT_FOUND,
                 "\"x\"");
+    }
+
+    @Test
+    void aValueFromADynamicSettingOfAllNodesHasTheSourceCluster() {
+        create("inheriting", 1);
+        door.node.configureNodes(Map.of("log.retention.bytes", "5000000"));
+        try {
+            assertThat(describe("inheriting").getTopic().getConfigList())
+                    .filteredOn(entry -> entry.getName().equals("retention.bytes"))
+                    .extracting(entry -> entry.getSource())
+                    .containsExactly("cluster");
+        } finally {
+            door.node.configureNodes(Map.of());
+        }
     }
 }

@@ -17,6 +17,7 @@ import akkord.protocol.partition.PartitionView;
 import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.share.ShareOffsets.KeeperState;
 import akkord.protocol.share.ShareReply.State;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,13 +75,15 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
         Map<TopicIdPartition, DescribeShareGroupOffsetsResponsePartition> places = new HashMap<>();
         if (group.topics() == null) allKept(answer, known, image, places);
         else group.topics().forEach(topic -> answer.topics().add(named(topic, image, kept, places)));
-        return offsets.read(group.groupId(), List.copyOf(places.keySet())).thenApply(keepers -> {
-            for (KeeperState keeper : keepers) {
-                DescribeShareGroupOffsetsResponsePartition place = places.get(keeper.partition());
-                if (place != null) fillPartition(place, keeper, image);
-            }
-            return answer;
-        });
+        List<TopicIdPartition> partitions = List.copyOf(places.keySet());
+        return offsets.read(group.groupId(), partitions)
+                .thenCombine(highWatermarks(partitions, image), (keepers, ends) -> {
+                    for (KeeperState keeper : keepers) {
+                        DescribeShareGroupOffsetsResponsePartition place = places.get(keeper.partition());
+                        if (place != null) fillPartition(place, keeper, image, ends);
+                    }
+                    return answer;
+                });
     }
 
     private static void allKept(
@@ -139,7 +142,10 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
     }
 
     private void fillPartition(
-            DescribeShareGroupOffsetsResponsePartition place, KeeperState keeper, MetadataImage image) {
+            DescribeShareGroupOffsetsResponsePartition place,
+            KeeperState keeper,
+            MetadataImage image,
+            Map<TopicPartition, Long> highWatermarks) {
         place.setStartOffset(keeper.state().startOffset()).setLag(NOT_KNOWN);
         if (keeper.why() != null) {
             place.setErrorCode(Coordinators.code(keeper.why()))
@@ -150,16 +156,30 @@ final class DescribeShareGroupOffsetsHandler implements RequestHandler<DescribeS
         int number = keeper.partition().partition();
         if (topic == null || number >= topic.partitions().size()) return;
         if (keeper.state().startOffset() == State.NEVER_READ) return;
+        Long highWatermark = highWatermarks.get(new TopicPartition(topic.name(), number));
         place.setLeaderEpoch(topic.partitions().get(number).leaderEpoch())
-                .setLag(lag(keeper.state(), new TopicPartition(topic.name(), number), topic.id()));
+                .setLag(highWatermark == null ? NOT_KNOWN : keeper.state().lag(highWatermark));
     }
 
-    /** The lag by the local replica's high watermark; unknown without a local replica. */
-    private long lag(State state, TopicPartition partition, TopicId topic) {
-        LocalPartition local = context.partitions().find(partition);
-        if (local == null) return NOT_KNOWN;
-        PartitionView view = local.view();
-        boolean isOpen = view.topicId().equals(topic) && view.role() != PartitionView.Role.OFFLINE;
-        return isOpen ? state.lag(view.highWatermark()) : NOT_KNOWN;
+    /** Takes a high watermark from the local replica if there is one, and otherwise from the leader. Never fails. */
+    private CompletionStage<Map<TopicPartition, Long>> highWatermarks(
+            List<TopicIdPartition> partitions, MetadataImage image) {
+        Map<TopicPartition, Long> found = new HashMap<>();
+        List<TopicPartition> elsewhere = new ArrayList<>();
+        for (TopicIdPartition each : partitions) {
+            String topic = image.topicNames().get(each.topic());
+            if (topic == null) continue;
+            TopicPartition partition = new TopicPartition(topic, each.partition());
+            LocalPartition local = context.partitions().find(partition);
+            PartitionView view = local == null ? null : local.view();
+            if (view != null && view.topicId().equals(each.topic()) && view.role() != PartitionView.Role.OFFLINE)
+                found.put(partition, view.highWatermark());
+            else elsewhere.add(partition);
+        }
+        if (elsewhere.isEmpty()) return CompletableFuture.completedFuture(found);
+        return context.highWatermarks(elsewhere).handle((remote, failure) -> {
+            if (failure == null) found.putAll(remote);
+            return found;
+        });
     }
 }

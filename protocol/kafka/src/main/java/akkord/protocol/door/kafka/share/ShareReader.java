@@ -73,6 +73,8 @@ final class ShareReader {
 
         @Override
         public CompletionStage<Long> find() {
+            // A new leader's end may be below records that its predecessor has committed. The member asks again.
+            if (!leader.view().knowsCommittedEnd()) return CompletableFuture.completedFuture(Acquire.UNKNOWN);
             long known = reset.known(readable);
             return known == Acquire.UNKNOWN ? search() : CompletableFuture.completedFuture(known);
         }

@@ -42,6 +42,7 @@ final class KeptLog implements LocalPartition, LogReader {
     final TestInbox<PartitionCommand> inbox = TestInbox.create();
     PartitionView.Role role = PartitionView.Role.LEADER;
     long logStart;
+    long epochStart;
     long end;
     int slicesOpen;
     Runnable onRead = () -> {};
@@ -114,7 +115,20 @@ final class KeptLog implements LocalPartition, LogReader {
 
     @Override
     public PartitionView view() {
-        return new PartitionView(name, id, role, FaultyNode.SELF, EPOCH, null, logStart, end, end, end, this);
+        return new PartitionView(
+                name,
+                id,
+                role,
+                FaultyNode.SELF,
+                EPOCH,
+                EPOCH,
+                epochStart,
+                null,
+                logStart,
+                end,
+                end,
+                Math.max(end, epochStart),
+                this);
     }
 
     @Override

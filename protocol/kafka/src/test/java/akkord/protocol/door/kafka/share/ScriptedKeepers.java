@@ -36,6 +36,9 @@ final class ScriptedKeepers implements ShareAccess {
     final List<CompletableFuture<Boolean>> awaiting = new ArrayList<>();
     final List<Runnable> held = new ArrayList<>();
     boolean holds;
+
+    /** Whether the group has a start offset. */
+    boolean hasBegun = true;
     /** What acknowledging and acquiring is refused with. */
     @Nullable
     Refusal refusal;
@@ -68,6 +71,8 @@ final class ScriptedKeepers implements ShareAccess {
         int partition = key.partition().partition();
         asked.add(partition);
         if (refusal != null) return ShareReply.Acquired.refused(refusal);
+        hasBegun |= acquire.beginAt() != ShareCommand.Acquire.UNKNOWN;
+        if (!hasBegun) return new ShareReply.Acquired(null, List.of(), LOCK_MILLIS, ShareReply.State.NEVER_READ);
         List<AcquiredRange> ranges = new ArrayList<>();
         long room = acquire.recordsMax();
         List<AcquiredRange> left = new ArrayList<>();

@@ -12,6 +12,9 @@ import akkord.protocol.door.kafka.connection.RequestRow;
 import akkord.protocol.door.kafka.handler.CurrentLeaders;
 import akkord.protocol.door.kafka.handler.Ids;
 import akkord.protocol.door.kafka.handler.Leaders;
+import akkord.protocol.group.GroupAccess;
+import akkord.protocol.group.GroupPhase;
+import akkord.protocol.group.GroupReply;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.partition.LocalPartition;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
@@ -110,6 +114,13 @@ final class ShareClient implements AutoCloseable {
                         metadata,
                         "shares",
                         keepers,
+                        "groups",
+                        FaultyNode.as(
+                                GroupAccess.class,
+                                Map.of(
+                                        "ask",
+                                        CompletableFuture.completedFuture(new GroupReply.SharesDescribed(
+                                                null, GroupPhase.STABLE, List.of(), false)))),
                         "settings",
                         BrokerSettings.DEFAULTS));
     }

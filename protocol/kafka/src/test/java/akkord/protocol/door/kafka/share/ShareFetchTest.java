@@ -16,6 +16,7 @@ import akkord.protocol.partition.PartitionCommand.AwaitRecords;
 import akkord.protocol.partition.PartitionView.Role;
 import akkord.protocol.share.AckType;
 import akkord.protocol.share.OffsetRange;
+import akkord.protocol.share.ShareCommand;
 import akkord.protocol.share.ShareCommand.Acquire;
 import akkord.protocol.share.ShareCommand.GiveBack;
 import java.io.IOException;
@@ -58,6 +59,24 @@ class ShareFetchTest extends ShareCalls {
         keepers.offer(0, 14, 19);
         member.send(fetch(1).setMaxRecords(4).setShareAcquireMode((byte) 1));
         assertThat(acquired(partition(member.answer(), 0))).isEqualTo(ranges(10, 13));
+    }
+
+    @Test
+    void aGroupDoesNotStartAtTheLatestOffsetBeforeANewLeaderKnowsWhatIsCommitted() {
+        keepers.hasBegun = false;
+        log.add(5);
+        log.epochStart = 10;
+        member.send(fetch(0, 0).setMaxWaitMs(0));
+        member.answer();
+        assertThat(keepers.hasBegun).isFalse();
+
+        log.add(5);
+        member.send(fetch(1).setMaxWaitMs(0));
+        member.answer();
+        assertThat(keepers.told(ShareCommand.Acquire.class))
+                .last()
+                .extracting(ShareCommand.Acquire::beginAt)
+                .isEqualTo(10L);
     }
 
     @Test
