@@ -22,9 +22,14 @@ public final class InternalTopics {
                 && "compact".equals(topic.config().get("cleanup.policy"));
     }
 
+    /** Whether a topic of that name can be internal. */
+    public static boolean mayInclude(String topic) {
+        return topic.startsWith("__");
+    }
+
     /** Why a client may not write to, empty, reconfigure or delete the topic: POLICY_VIOLATION. */
     public static Optional<Refusal> refusalOfChange(MetadataImage image, String topic, @Nullable String clientId) {
-        if (!topic.startsWith("__") || OVERRIDE_CLIENT_ID.equals(clientId)) return Optional.empty();
+        if (!mayInclude(topic) || OVERRIDE_CLIENT_ID.equals(clientId)) return Optional.empty();
         return image.topic(topic)
                 .filter(InternalTopics::includes)
                 .map(internal -> new Refusal(

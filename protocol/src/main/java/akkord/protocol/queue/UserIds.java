@@ -31,9 +31,14 @@ public final class UserIds {
 
     /** Whether the topic is a queue and the caller has logged in. A client that need not log in can claim any name at any door. */
     public static boolean areChecked(MetadataImage image, String topic, Caller caller) {
-        if (caller.node() || caller.principal().equals(Caller.ANONYMOUS)) return false;
+        if (!isKnown(caller)) return false;
         TopicImage found = image.topics().get(topic);
         return found != null && found.config().containsKey(QueueConfig.KEY);
+    }
+
+    /** Whether the caller is a client that has logged in. */
+    public static boolean isKnown(Caller caller) {
+        return !caller.node() && !caller.principal().equals(Caller.ANONYMOUS);
     }
 
     /** Why the user may not send a message with this header to a queue. */

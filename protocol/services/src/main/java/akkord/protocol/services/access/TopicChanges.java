@@ -26,10 +26,12 @@ final class TopicChanges {
     /** @throws RefusedException if the client may not send the request */
     static void check(Message request, Login login, GuardContext context) {
         if (login.caller().node()) return;
-        MetadataImage image = context.metadata().image();
         // Without an authorizer a node need not log in. The node that forwards a request has checked it.
         if (isForwarded(request) && !context.authorizer().isEnabled()) return;
-        String topic = changedTopic(request, image);
+        String topic = changedTopic(request);
+        if (!InternalTopics.mayInclude(topic) && (topic.isEmpty() || !UserIds.isKnown(login.caller()))) return;
+        MetadataImage image = context.metadata().image();
+        if (request instanceof AlterTopicConfigRequest change && isInEffect(change, image)) return;
         InternalTopics.checkChange(image, topic, login.clientId());
         if (UserIds.areChecked(image, topic, login.caller()))
             checkUserIds(request, login.caller().name());
@@ -41,13 +43,13 @@ final class TopicChanges {
     }
 
     /** Empty if the request changes no topic. */
-    private static String changedTopic(Message request, MetadataImage image) {
+    private static String changedTopic(Message request) {
         if (request instanceof ProduceRequest produce) return produce.getTopic();
         if (request instanceof ProduceBatchesRequest produce) return produce.getTopic();
         if (request instanceof DeleteTopicRequest deletion) return deletion.getName();
         if (request instanceof DeleteRecordsRequest deletion) return deletion.getName();
         if (request instanceof AddPartitionsRequest addition) return addition.getName();
-        if (request instanceof AlterTopicConfigRequest change && !isInEffect(change, image)) return change.getName();
+        if (request instanceof AlterTopicConfigRequest change) return change.getName();
         return "";
     }
 
