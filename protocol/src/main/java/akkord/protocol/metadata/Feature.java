@@ -37,6 +37,7 @@ public enum Feature {
     LIVE_QUERIES(4, "named live queries"),
     MQTT(4, "MQTT"),
     LARGE_GROUP_MESSAGES(5, "requests and responses of groups that exceed one message between nodes"),
+    MQTT_SESSION_CHANGES(5, "checkpoints of MQTT sessions that hold only changes"),
     QUEUE_CLOSING(
             5, "closing a queue before it is deleted, and durable queues that are deleted with their last consumer"),
     QUEUE_COPIES(5, "queues that recognize a repeated dead letter"),
