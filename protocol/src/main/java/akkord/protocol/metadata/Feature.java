@@ -40,6 +40,7 @@ public enum Feature {
     QUEUE_CLOSING(
             5, "closing a queue before it is deleted, and durable queues that are deleted with their last consumer"),
     QUEUE_COPIES(5, "queues that recognize a repeated dead letter"),
+    QUEUE_COMMITS(5, "atomic commits of messages and acknowledgements in queues"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes");
 
     private final int level;

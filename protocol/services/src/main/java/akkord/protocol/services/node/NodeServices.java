@@ -186,8 +186,9 @@ public final class NodeServices {
                 new BatchesService(produce, producer, writing, fetch, context.nodeId(), system.executionContext());
         GroupsService groups =
                 new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
+        Transactions transactions = transactions(system, context, groups);
         durableQueues = Suppliers.memoize(() -> new DurableQueues(
-                queues(system, context, settings, creation, fetch.forMembers(), produce),
+                queues(system, context, settings, creation, fetch.forMembers(), produce, transactions),
                 this::exchanges,
                 this::deadLetterRefused));
         temporaryQueues = Suppliers.memoize(() -> new TemporaryQueues(
@@ -207,6 +208,7 @@ public final class NodeServices {
                 context.controller(),
                 context.exchanges(),
                 () -> temporaryQueues.get().open(),
+                work -> durableQueues.get().commit(work),
                 this::ownClient,
                 guards,
                 context.folders(),
@@ -235,7 +237,7 @@ public final class NodeServices {
                         caller -> new ExchangeAdminService(broker, caller.login(), node -> exchangePeers
                                 .get()
                                 .of(node))),
-                new Service<>(Transactions.name, Transactions.class, transactions(system, context, groups)),
+                new Service<>(Transactions.name, Transactions.class, transactions),
                 new Service<>(Consumer.name, Consumer.class, consumer),
                 new Service<>(Security.name, Security.class, security(system, context, settings)),
                 new Service<>(
@@ -403,7 +405,8 @@ public final class NodeServices {
             ServiceSettings settings,
             TopicCreation creation,
             Fetch fetch,
-            ProduceCall produce) {
+            ProduceCall produce,
+            Transactions transactions) {
         return new DurableContext(
                 context.nodeId(),
                 context.metadata(),
@@ -413,6 +416,7 @@ public final class NodeServices {
                 creation,
                 fetch,
                 produce::produceNumbered,
+                transactions,
                 NodeMemory.of(system),
                 BackupHolds.of(system),
                 () -> CoordinatedShutdown.get(system).getShutdownReason().isPresent(),

@@ -9,6 +9,7 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueMessage;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the messages of one connection's SEND frames. Event loop only. */
@@ -48,24 +50,68 @@ public final class Sender {
      */
     public CompletionStage<?> send(Frame frame, @Nullable String replyTo) {
         Destination destination = Destination.parse(frame.required("destination"));
-        List<RecordHeader> headers = HeaderMapping.toRecord(frame, destination, replyTo);
-        String keyText = key(destination, frame);
-        ByteString key = keyText == null ? null : ByteString.copyFromUtf8(keyText);
-        QueueMessage message = new QueueMessage(key, frame.body(), headers);
+        QueueMessage message = message(destination, frame, replyTo);
         if (destination instanceof Destination.Queue queue) return queues.send(queue, frame, message);
         if (destination instanceof Destination.InExchange to)
             return host.call(opened -> opened.publish(to.exchange(), message));
-        NewRecord.Builder record = NewRecord.newBuilder().setValue(frame.body());
-        if (key != null) record.setKey(key);
-        for (RecordHeader header : headers)
-            record.addHeaders(
-                    Header.newBuilder().setNameBytes(header.name()).setValue(Objects.requireNonNull(header.value())));
-        OptionalInt partition = destination instanceof Destination.Log ? partition(frame) : OptionalInt.empty();
-        CompletionStage<Void> written =
-                topics.send((Destination.InTopic) destination, partition, record.build(), frame.heapBytes());
+        CompletionStage<Void> written = toTopic(destination, frame, message);
         return destination instanceof Destination.Routed routed
                 ? written.thenCombine(toBindings(routed, message), (stored, copies) -> stored)
                 : written;
+    }
+
+    public static boolean mayReachQueue(Frame send) {
+        return !(Destination.parse(send.required("destination")) instanceof Destination.Log);
+    }
+
+    /** The part of a transaction's {@link #send} that comes before its commit: declares the queue, or writes to the topic. */
+    public CompletionStage<?> prepare(Frame frame, @Nullable String replyTo) {
+        Destination destination = Destination.parse(frame.required("destination"));
+        if (destination instanceof Destination.Queue queue) return queues.declare(queue, frame);
+        if (destination instanceof Destination.InExchange) return CompletableFuture.completedFuture(null);
+        return toTopic(destination, frame, message(destination, frame, replyTo));
+    }
+
+    /** The part of a transaction's {@link #send} that is in its commit. */
+    public void addTo(Transaction work, Frame frame, @Nullable String replyTo) {
+        Destination destination = Destination.parse(frame.required("destination"));
+        QueueMessage message = message(destination, frame, replyTo);
+        if (destination instanceof Destination.Queue queue) work.publishToQueue(queue.name(), message);
+        else if (destination instanceof Destination.InExchange to) work.publish(to.exchange(), message, List.of());
+        else if (destination instanceof Destination.Routed routed) work.publishBesideTopic(routed.topic(), message);
+    }
+
+    /** @param fill called on the event loop */
+    public CompletionStage<?> commit(Consumer<Transaction> fill) {
+        return host.call(opened -> {
+            Transaction work = opened.transaction();
+            try {
+                fill.accept(work);
+            } catch (RuntimeException refused) {
+                work.rollback();
+                return CompletableFuture.failedFuture(refused);
+            }
+            return work.commit();
+        });
+    }
+
+    private static QueueMessage message(Destination destination, Frame frame, @Nullable String replyTo) {
+        String key = key(destination, frame);
+        return new QueueMessage(
+                key == null ? null : ByteString.copyFromUtf8(key),
+                frame.body(),
+                HeaderMapping.toRecord(frame, destination, replyTo));
+    }
+
+    private CompletionStage<Void> toTopic(Destination destination, Frame frame, QueueMessage message) {
+        ByteString key = message.key();
+        NewRecord.Builder record = NewRecord.newBuilder().setValue(frame.body());
+        if (key != null) record.setKey(key);
+        for (RecordHeader header : message.headers())
+            record.addHeaders(
+                    Header.newBuilder().setNameBytes(header.name()).setValue(Objects.requireNonNull(header.value())));
+        OptionalInt partition = destination instanceof Destination.Log ? partition(frame) : OptionalInt.empty();
+        return topics.send((Destination.InTopic) destination, partition, record.build(), frame.heapBytes());
     }
 
     /** A cluster whose feature level is too low has no bindings. */
