@@ -56,6 +56,11 @@ final class StompSession implements Comparison.Client {
 
     /** Returns RECEIPT or ERROR. */
     String request(String command, String body, List<String> headers) {
+        if (command.equals("SEND") && headers.contains(StompSteps.TRANSACTION)) {
+            // RabbitMQ would send the receipt only at the commit.
+            client.write(StompClient.frame(command, body, headers.toArray(String[]::new)));
+            return "";
+        }
         String response =
                 client.request(command, body, headers.toArray(String[]::new)).command();
         client.takeArrived().forEach(this::note);

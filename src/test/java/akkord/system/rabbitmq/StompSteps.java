@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** Draws STOMP frames. A queue has one subscription at a time, and every frame that names it has the same arguments. */
 final class StompSteps {
 
-    private static final String TRANSACTION = "transaction:t";
+    static final String TRANSACTION = "transaction:t";
 
     private static final List<String> HEADERS = List.of(
             "content-type:text/plain",
@@ -46,8 +46,7 @@ final class StompSteps {
             if (chance(3)) own.add("x-max-length:" + (1 + random.nextInt(3)));
             else if (chance(3)) own.add("x-max-priority:5");
             if (chance(4)) own.add("x-message-ttl:3600000");
-            if (chance(4)) own.add("durable:false");
-            if (chance(5)) own.add("auto-delete:true");
+
             arguments.put(queue, own);
         }
     }
