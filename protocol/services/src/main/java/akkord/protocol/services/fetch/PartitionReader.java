@@ -266,7 +266,8 @@ final class PartitionReader {
             if (bytes > 0) return new DecodedRecords(bytes, next);
             throw new RefusedException(
                     ErrorCode.RECORD_LIST_TOO_LARGE,
-                    records.getTopic() + "-" + records.getPartition() + ": " + tooLarge.getMessage());
+                    records.getTopic() + "-" + records.getPartition() + " at offset " + reader.batchOffset() + ": "
+                            + tooLarge.getMessage());
         }
         return new DecodedRecords(bytes, Math.max(offset, Math.min(below, reader.nextOffset())));
     }
