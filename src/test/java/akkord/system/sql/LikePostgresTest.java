@@ -70,6 +70,11 @@ class LikePostgresTest {
 
     private void writeTrades(SqlNode node, Connection oracle) throws Exception {
         node.create("trades", 3);
+        try (Connection akkord = node.connect("")) {
+            Rows.run(
+                    akkord,
+                    "CREATE TABLE trades (id bigint, trader bigint, item text, qty bigint, price float8, paid boolean, at text, detail jsonb)");
+        }
         Rows.run(
                 oracle,
                 "CREATE TABLE raw (_partition int, _offset bigint, _timestamp timestamptz, _key text, v jsonb)");

@@ -339,7 +339,7 @@ class TopicTablesTest {
                     .as(table)
                     .isEqualTo("42P01");
         for (String change : List.of(
-                "CREATE TABLE t (a int)",
+                "CREATE INDEX i ON t (a)",
                 "DELETE FROM t",
                 "WITH d AS (DELETE FROM t RETURNING 1) SELECT 1",
                 "WITH c AS (SELECT 1) INSERT INTO t FROM c"))

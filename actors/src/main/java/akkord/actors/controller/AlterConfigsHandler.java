@@ -8,6 +8,7 @@ import akkord.protocol.config.BrokerBalanceKeys;
 import akkord.protocol.config.BrokerConfigSchema;
 import akkord.protocol.config.GroupConfigSchema;
 import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.config.SqlTableSettings;
 import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
@@ -118,6 +119,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
             if (SchemaValidation.isNamedIn(settings))
                 refuseIfInvalid(Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()));
+            if (SqlTableSettings.isNamedIn(settings))
+                refuseIfInvalid(Feature.SQL_TABLES.refusalAt(state.featureLevel()));
             refuseIfInvalid(TopicConfigSchema.validate(settings));
             QueueTopics.check(state, name, topic.partitions().size(), settings);
             RoutingChecks.check(settings, topic.partitions().size(), state.featureLevel());

@@ -4,6 +4,7 @@ import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
 import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.config.SqlTableSettings;
 import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
@@ -81,6 +82,10 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
         TopicImage create(NewTopic topic) {
             if (SchemaValidation.isNamedIn(topic.config()))
                 Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()).ifPresent(refusal -> {
+                    throw new RefusedException(refusal);
+                });
+            if (SqlTableSettings.isNamedIn(topic.config()))
+                Feature.SQL_TABLES.refusalAt(state.featureLevel()).ifPresent(refusal -> {
                     throw new RefusedException(refusal);
                 });
             checkName(topic);

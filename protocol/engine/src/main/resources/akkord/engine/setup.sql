@@ -15,6 +15,27 @@ CREATE MACRO pg_int4(value) AS CAST(value AS INTEGER);
 CREATE MACRO pg_float8(part) AS CAST(part AS DOUBLE);
 CREATE MACRO pg_seconds(microseconds) AS CAST(microseconds AS DOUBLE) / 1000000;
 
+-- A macro's overloads cannot be chosen by an aggregate, so these ask for the type. DuckDB drops the other branches when it plans.
+CREATE MACRO pg_text(value) AS CASE WHEN typeof(value) IN ('DOUBLE', 'FLOAT')
+    THEN replace(replace(regexp_replace(CAST(value AS VARCHAR), '\.0$', ''), 'inf', 'Infinity'), 'nan', 'NaN') ELSE CAST(value AS VARCHAR) END;
+CREATE MACRO pg_json_number_text(value) AS regexp_replace(CAST(value AS VARCHAR), '\.0*$|(\.\d*[1-9])0+$', '\1');
+CREATE MACRO pg_count_rounded(value, counter) AS
+    CASE WHEN regexp_matches(CAST(value AS VARCHAR), '\.\d{12}0*[1-9]|[eE]-(1[3-9]|[2-9]\d|\d{3})')
+    THEN akkord_rounded(CAST(value AS VARCHAR), counter) ELSE CAST(value AS VARCHAR) END;
+CREATE MACRO pg_json_step(step) AS CASE WHEN typeof(step) LIKE '%INT%' THEN '#' ELSE '.' END || CAST(step AS VARCHAR);
+CREATE MACRO pg_json_member(document, step) AS CAST(akkord_json_member(CAST(CAST(document AS JSON) AS VARCHAR), pg_json_step(step)) AS JSON);
+CREATE MACRO pg_json_member_text(document, step) AS akkord_json_text(CAST(CAST(document AS JSON) AS VARCHAR), pg_json_step(step));
+CREATE MACRO pg_json_elements(document) AS from_json(akkord_json_elements(CAST(CAST(document AS JSON) AS VARCHAR), ''), '["VARCHAR"]');
+CREATE MACRO json_array_elements(document) AS CAST(unnest(pg_json_elements(document)) AS JSON);
+CREATE MACRO jsonb_array_elements(document) AS json_array_elements(document);
+CREATE MACRO json_array_elements_text(document) AS akkord_json_text(unnest(pg_json_elements(document)), '');
+CREATE MACRO jsonb_array_elements_text(document) AS json_array_elements_text(document);
+CREATE MACRO pg_json_array_elements(document) AS TABLE SELECT json_array_elements(document) AS value;
+CREATE MACRO pg_json_array_elements_text(document) AS TABLE SELECT json_array_elements_text(document) AS value;
+CREATE MACRO pg_json_each(document) AS TABLE SELECT * REPLACE (
+    coalesce(pg_json_member(document, key), pg_json_member(document, TRY_CAST(key AS BIGINT)), value) AS value) FROM json_each(document);
+CREATE MACRO div(dividend, divisor) AS CAST(trunc(dividend / divisor) AS HUGEINT);
+
 -- Functions of PostgreSQL that DuckDB lacks or names otherwise.
 CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, characters);
 CREATE MACRO date_bin(stride, source, origin) AS time_bucket(CAST(stride AS INTERVAL), source, CAST(origin AS TIMESTAMPTZ));

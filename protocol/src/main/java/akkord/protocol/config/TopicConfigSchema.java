@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -73,7 +74,8 @@ public final class TopicConfigSchema {
 
     private static Map<String, ConfigKey> table() {
         Map<String, ConfigKey> table = new LinkedHashMap<>();
-        Stream.concat(TopicConfigKeys.ALL.stream(), SchemaValidation.configKeys().stream())
+        Stream.of(TopicConfigKeys.ALL, SchemaValidation.configKeys(), SqlTableSettings.configKeys())
+                .flatMap(List::stream)
                 .sorted(Comparator.comparing(ConfigKey::name))
                 .forEach(key -> table.put(key.name(), key));
         return Collections.unmodifiableMap(table);

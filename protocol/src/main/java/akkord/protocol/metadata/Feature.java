@@ -35,6 +35,7 @@ public enum Feature {
     SCHEMA_VALIDATION(4, "topics that check records against schemas"),
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
     LIVE_QUERIES(4, "named live queries"),
+    SQL_TABLES(5, "declared columns, views, and live queries that keep a table or are altered"),
     MQTT(4, "MQTT"),
     LARGE_GROUP_MESSAGES(5, "requests and responses of groups that exceed one message between nodes"),
     QUEUE_CLOSING(

@@ -18,6 +18,7 @@ import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Runs one statement, on a thread of its own, and always ends it with {@code done} or {@code error}. */
 record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink link, RunStatement statement) {
@@ -40,7 +41,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
 
     private long execute() {
         SqlRequest request = statement.getRequest();
-        Topics topics = new Topics(link, setup);
+        Topics topics = new Topics(link, setup, statement.getCheckpoint().getColumnsList());
         try (DuckSession duck = database.get().session(request.getTimeZone(), link::checkNotCancelled)) {
             link.onCancel(duck::interrupt);
             Planner planner = new Planner(duck, topics, statement, setup.getVersion());
@@ -63,7 +64,8 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
         if (statement.getRequest().getDescribeOnly()) return 0;
         long rows = result.read(
                 duck, plan.sql(), batch -> link.respond(SqlResponse.newBuilder().setRows(batch)));
-        topics.notices().forEach(notice -> link.respond(SqlResponse.newBuilder().setNotice(notice)));
+        Stream.concat(topics.notices().stream(), duck.takeNotices().stream())
+                .forEach(notice -> link.respond(SqlResponse.newBuilder().setNotice(notice)));
         return rows;
     }
 

@@ -26,6 +26,14 @@ public interface PayloadType {
     /** The payload as JSON in UTF-8. */
     byte[] toJson(ByteBuffer payload, JsonStyle style);
 
+    /**
+     * The payload in {@link JsonStyle#PLAIN} as another version of its type sees it: with that version's names and defaults. Fields that
+     * the reader lacks stay. A reader of another format or name changes nothing, and neither does a JSON Schema.
+     */
+    default byte[] toJsonFor(PayloadType reader, ByteBuffer payload) {
+        return toJson(payload, JsonStyle.PLAIN);
+    }
+
     /** The payload for JSON in UTF-8, which passes {@link #check}. */
     byte[] fromJson(byte[] json, JsonStyle style);
 }

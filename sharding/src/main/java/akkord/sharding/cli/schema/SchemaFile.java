@@ -1,14 +1,11 @@
 package akkord.sharding.cli.schema;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import akkord.protocol.config.TextFile;
 import akkord.protocol.grpc.v1.SchemaDefinition;
 import akkord.protocol.schema.SchemaType;
 import akkord.sharding.cli.CommandFailedException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -76,10 +73,7 @@ final class SchemaFile {
             if (bytes.length > BYTES_MAX)
                 throw new CommandFailedException(
                         file + " has more than " + BYTES_MAX + " bytes, which is too large for a schema.");
-            String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (CharacterCodingException wrong) {
-            throw new CommandFailedException(file + " is not text in UTF-8.");
+            return TextFile.decode(bytes);
         }
     }
 }

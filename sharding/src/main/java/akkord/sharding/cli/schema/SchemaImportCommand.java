@@ -2,6 +2,7 @@ package akkord.sharding.cli.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.config.TextFile;
 import akkord.protocol.grpc.v1.ImportSchemasRequest;
 import akkord.protocol.services.registry.remote.RegistryImport;
 import akkord.sharding.cli.CommandFailedException;
@@ -15,7 +16,6 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.concurrent.Callable;
@@ -120,7 +120,7 @@ final class SchemaImportCommand implements Callable<Integer> {
         if (secretFile == null && user != null)
             throw Invocation.misuse(spec, "--source-user needs --source-secret-file.");
         if (secretFile == null) return null;
-        String secret = Files.readString(secretFile).lines().findFirst().orElse("");
+        String secret = TextFile.read(secretFile).lines().findFirst().orElse("");
         return user == null
                 ? "Bearer " + secret
                 : "Basic " + Base64.getEncoder().encodeToString((user + ":" + secret).getBytes(UTF_8));

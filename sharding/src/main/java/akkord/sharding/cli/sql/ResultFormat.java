@@ -9,14 +9,22 @@ import com.fasterxml.jackson.core.StreamWriteFeature;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** How the rows of a result are printed. */
 enum ResultFormat {
     TABLE,
     CSV,
+    /** CSV with each value unchanged. */
+    RAW_CSV,
     JSON;
+
+    /** The start of a text that a spreadsheet evaluates. A number with a sign is harmless. */
+    private static final Pattern FORMULA = Pattern.compile("[\\t\\r]|\\s*(?:[=@]|[-+](?![\\d.]*\\z))");
 
     interface Printer {
 
@@ -30,9 +38,10 @@ enum ResultFormat {
     Printer printer(List<SqlColumn> columns, PrintWriter out) {
         return switch (this) {
             case TABLE -> new ResultTable(columns, out);
-            case CSV -> {
-                out.print(CsvLine.of(columns.stream().map(SqlColumn::getName).toList(), ",", ""));
-                yield values -> out.print(CsvLine.of(values, ",", ""));
+            case CSV, RAW_CSV -> {
+                out.print(csv(columns.stream().map(SqlColumn::getName).toList(), column -> true));
+                yield values -> out.print(csv(values, column -> List.of("text", "json")
+                        .contains(columns.get(column).getType())));
             }
             case JSON -> {
                 JsonFactory factory = JsonFactory.builder()
@@ -41,6 +50,15 @@ enum ResultFormat {
                 yield values -> printObject(factory, columns, values, out);
             }
         };
+    }
+
+    private String csv(List<@Nullable String> values, IntPredicate isText) {
+        List<@Nullable String> cells = new ArrayList<>(values);
+        for (int i = 0; this == CSV && i < cells.size(); i++) {
+            String value = cells.get(i);
+            if (value != null && isText.test(i) && FORMULA.matcher(value).lookingAt()) cells.set(i, "'" + value);
+        }
+        return CsvLine.of(cells, ",", "");
     }
 
     private static void printObject(

@@ -1,13 +1,12 @@
 package akkord.sharding.cli.sql;
 
+import akkord.protocol.config.TextFile;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.InterruptHook;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Terminal;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +55,8 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(
             names = "--output",
             paramLabel = "FORMAT",
-            description = "table (default), csv, or json for an object a line.")
+            description =
+                    "table (default), csv, or json for an object a line. csv puts an apostrophe before a text that a spreadsheet would run as a formula; raw_csv does not.")
     private ResultFormat output = ResultFormat.TABLE;
 
     @Option(names = "--time-zone", paramLabel = "ZONE", description = "For reading and showing times (default: UTC).")
@@ -90,9 +90,6 @@ public final class SqlCommand implements Callable<Integer> {
 
     private String script() throws IOException {
         if (statements != null) return statements;
-        String text =
-                new String(file != null ? Files.readAllBytes(file) : System.in.readAllBytes(), StandardCharsets.UTF_8);
-        // a byte order mark
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return file != null ? TextFile.read(file) : TextFile.decode(System.in.readAllBytes());
     }
 }

@@ -143,6 +143,9 @@ public final class Catalog {
         } catch (SqlFailure failure) {
             // The topic was deleted after it was listed.
             if (failure.state() == SqlState.UNDEFINED_TABLE) return List.of();
+            // The user may read the topic, but not its schema.
+            if (failure.state() == SqlState.INSUFFICIENT_PRIVILEGE)
+                return topics.get(name).withoutFields().columns();
             throw failure;
         }
     }

@@ -1,11 +1,13 @@
 package akkord.protocol.engine.dialect;
 
 import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.ResultType;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.sql.Lexer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +15,13 @@ import java.util.Set;
 /** Rewrites the expressions that DuckDB parses, but would name, type or compute otherwise than PostgreSQL. */
 public final class TreeDialect {
 
+    /** The macro that gives a value's text, as a cast does. */
+    public static final String TEXT = "pg_text";
+    /** A macro of setup.sql with this prefix, a function's name and a number of arguments replaces such calls of the function. */
+    public static final String REPLACEMENT = "postgres_";
+
+    private static final Map<String, String> LIKES =
+            Map.of("~~", "like_escape", "!~~", "not_like_escape", "~~*", "ilike_escape", "!~~*", "not_ilike_escape");
     private static final String UNNAMED = "?column?";
 
     private static final Set<String> USER_NAMES = Set.of("current_user", "session_user", "current_role", "user");
@@ -31,6 +40,8 @@ public final class TreeDialect {
     private final DuckSession duck;
     private final String user;
     private final String version;
+    /** The arguments of round and trunc, whose further digits nobody misses. */
+    private final Set<JsonNode> rounded = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
     public TreeDialect(DuckSession duck, String user, String version) {
         this.duck = duck;
@@ -48,9 +59,26 @@ public final class TreeDialect {
                             part -> Trees.is(part, "STAR")
                                     && (part == item || part.path("columns").asBoolean())))
                 name((ObjectNode) item, UNNAMED);
+        for (JsonNode call : Trees.all(query, node -> Set.of("round", "trunc").contains(Trees.functionName(node))))
+            rounded.add(call.at("/children/0"));
+        Trees.all(query, node -> Trees.isTable(node) && node.has("function")).forEach(TreeDialect::jsonTable);
         Trees.all(query, node -> node.has("class")).forEach(this::translateExpression);
+        elementsByAlias(query);
         Trees.all(query, node -> Trees.isTable(node) && Trees.type(node).equals("TABLE_FUNCTION"))
                 .forEach(TreeDialect::nameSingleColumn);
+    }
+
+    /** In PostgreSQL the alias of a function with one column stands for that column. */
+    private static void elementsByAlias(ObjectNode query) {
+        for (JsonNode table : Trees.all(
+                query, node -> Trees.functionName(node.path("function")).startsWith("pg_json_array_elements"))) {
+            List<String> alias = List.of(table.path("alias").asText());
+            for (ObjectNode column : Trees.all(
+                    query,
+                    node -> Trees.columnPath(node).equals(alias) && !Trees.any(table, part -> part.equals(node))))
+                column.withArrayProperty("column_names")
+                        .add(table.at("/column_name_alias/0").asText("value"));
+        }
     }
 
     private static JsonNode firstSelect(JsonNode query) {
@@ -90,6 +118,16 @@ public final class TreeDialect {
         return isCall ? PARSED_NAMES.getOrDefault(function, function) : "";
     }
 
+    /** In FROM, {@code json_array_elements} has the column {@code value}. */
+    private static void jsonTable(ObjectNode table) {
+        String function = Trees.functionName(table.path("function")).replace("jsonb_", "json_");
+        if (function.equals("json_each") && table.at("/function/children").size() == 1)
+            call((ObjectNode) table.path("function"), "pg_json_each");
+        if (!function.startsWith("json_array_elements")) return;
+        call((ObjectNode) table.path("function"), "pg_" + function);
+        if (table.path("alias").asText().isEmpty()) table.put("alias", function);
+    }
+
     /** In PostgreSQL, {@code generate_series(1, 3) AS n} has the column n. */
     private static void nameSingleColumn(ObjectNode table) {
         String alias = table.path("alias").asText();
@@ -100,9 +138,17 @@ public final class TreeDialect {
 
     private void translateExpression(ObjectNode expression) {
         if (Trees.is(expression, "COLUMN_REF")) translateColumn(expression);
-        switch (Trees.functionName(expression)) {
-            case TokenDialect.JSON_ARROW ->
-                expression.put("function_name", "json_extract").put("is_operator", false);
+        if (Trees.is(expression, "CAST")) translateCast(expression);
+        String function = Trees.functionName(expression);
+        String replacement =
+                REPLACEMENT + function + "_" + expression.path("children").size();
+        if (Trees.is(expression, "FUNCTION") && duck.hasMacro(replacement)) call(expression, replacement);
+        switch (function) {
+            case TokenDialect.JSON_ARROW, "json_extract" -> jsonMember(expression, false);
+            case "->>", "json_extract_string" -> jsonMember(expression, true);
+            case "~~", "!~~", "~~*", "!~~*" -> escapeLike(expression);
+            case "concat", "concat_ws" -> expression.path("children").forEach(part -> asText((ObjectNode) part));
+            case "||" -> concatenate(expression);
             case "sum" -> typeSum(expression);
             // DuckDB's are bigints, whose sum is numeric and would be divided with a fraction.
             case "length", "char_length", "character_length", "octet_length", "position", "strpos" ->
@@ -112,6 +158,73 @@ public final class TreeDialect {
             case "current_user", "session_user", "current_role", "pg_get_userbyid" -> constant(expression, user);
             case "version" -> constant(expression, "PostgreSQL 15.0 (Akkord " + version + ")");
             default -> {}
+        }
+    }
+
+    private static void call(ObjectNode expression, String function) {
+        expression
+                .put("function_name", function)
+                .put("is_operator", false)
+                .put("schema", "")
+                .remove("qualified_name");
+    }
+
+    /** DuckDB's own functions round numbers to doubles. They remain for JSONPath, which PostgreSQL's arrows do not have. */
+    private void jsonMember(ObjectNode arrow, boolean asText) {
+        JsonNode step = arrow.at("/children/1");
+        String text = Trees.literal(step).orElse("");
+        boolean isArrow = arrow.path("is_operator").asBoolean();
+        if (text.matches("\\$\\.\\w+"))
+            arrow.withArrayProperty("children").set(1, duck.parseExpression(Lexer.quoteString(text.substring(2))));
+        else if (text.matches(isArrow ? "(?s)\\$[.\\[].*" : "(?s)[$/].*")
+                || Trees.functionName(step).equals("list_value")) {
+            call(arrow, asText ? "json_extract_string" : "json_extract");
+            return;
+        }
+        call(arrow, asText ? "pg_json_member_text" : "pg_json_member");
+    }
+
+    /** In PostgreSQL a backslash escapes the next character of a pattern. Other patterns stay, since DuckDB optimizes them. */
+    private void escapeLike(ObjectNode like) {
+        JsonNode pattern = like.at("/children/1");
+        if (Trees.literal(Trees.is(pattern, "CAST") ? pattern.path("child") : pattern)
+                .filter(text -> !text.contains("\\"))
+                .isPresent()) return;
+        call(like, LIKES.getOrDefault(Trees.functionName(like), ""));
+        like.withArrayProperty("children").add(duck.parseExpression("'\\'"));
+    }
+
+    /** Beside a string, the other operand is no array. */
+    private void concatenate(ObjectNode operator) {
+        if (!isText(operator.at("/children/0")) && !isText(operator.at("/children/1"))) return;
+        operator.path("children").forEach(part -> asText((ObjectNode) part));
+    }
+
+    private static boolean isText(JsonNode expression) {
+        return expression.at("/value/type/id").asText().equals("VARCHAR")
+                || (Trees.functionName(expression).equals("||")
+                        && (isText(expression.at("/children/0")) || isText(expression.at("/children/1"))));
+    }
+
+    private void asText(ObjectNode value) {
+        if (!isText(value)
+                && !Trees.is(value, "CONSTANT")
+                && !Trees.functionName(value).equals("list_value")
+                && !Trees.any(value, part -> Trees.is(part, "STAR") || Trees.is(part, "PARAMETER"))) wrap(value, TEXT);
+    }
+
+    private void translateCast(ObjectNode cast) {
+        ObjectNode value = (ObjectNode) cast.path("child");
+        if (cast.at("/cast_type/id").asText().equals("VARCHAR")) asText(value);
+        if (cast.at("/cast_type/type_info/scale").asInt() != ResultType.BARE_NUMERIC_SCALE
+                || Trees.is(value, "PARAMETER")) return;
+        String literal = Trees.literal(value).orElse("");
+        if (literal.matches("-?\\d{1,8}\\.\\d{13,30}"))
+            ((ObjectNode) cast.at("/cast_type/type_info")).put("scale", literal.length() - literal.indexOf('.') - 1);
+        else if (!Trees.is(value, "CONSTANT") && !rounded.contains(cast)) {
+            ObjectNode check = duck.parseExpression("pg_count_rounded(1, " + duck.roundingCounter() + ")");
+            check.withArrayProperty("children").set(0, value);
+            cast.set("child", check);
         }
     }
 
@@ -158,6 +271,11 @@ public final class TreeDialect {
     }
 
     private void wrap(ObjectNode expression, String function) {
+        wrap(duck, expression, function);
+    }
+
+    /** Makes the expression the argument of a call. */
+    public static void wrap(DuckSession duck, ObjectNode expression, String function) {
         ObjectNode call = duck.parseExpression(function + "(1)");
         call.putArray("children").add(expression.deepCopy().put("alias", ""));
         Trees.replace(expression, call);

@@ -13,16 +13,21 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
+import java.util.function.BiFunction;
 import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBDriver;
 import org.duckdb.DuckDBFunctions;
+import org.jspecify.annotations.Nullable;
 
 /** The process's DuckDB: in memory, without access to files, the network or extensions, and with its settings locked. */
 public final class Database {
 
     private final Connection root;
+    private final Set<String> macros = new HashSet<>();
     private final ScanFunction scans = new ScanFunction();
 
     private Database(EngineSetup setup) throws SQLException, IOException {
@@ -40,11 +45,43 @@ public final class Database {
                 .withVolatile()
                 .withLongFunction(scans::count)
                 .register(root);
+        define("akkord_json_member", JsonText::member);
+        define("akkord_json_text", (json, step) -> {
+            String member = step.isEmpty() ? json : JsonText.member(json, step);
+            return member == null ? null : JsonText.unquoted(member);
+        });
+        define("akkord_json_elements", (json, unused) -> JsonText.elements(json));
+        define("akkord_rounded", (number, handle) -> {
+            scans.count(Long.parseLong(handle), 0);
+            return number;
+        });
         try (Statement statement = root.createStatement()) {
             String script =
                     Resources.toString(Resources.getResource(Database.class, "/akkord/engine/setup.sql"), UTF_8);
-            for (Lexer.Statement step : Lexer.statements(script)) statement.execute(step.text());
+            for (Lexer.Statement step : Lexer.statements(script)) {
+                statement.execute(step.text());
+                if (step.text().startsWith("CREATE MACRO"))
+                    macros.add(step.text().split("[\\s(]+", 4)[2]);
+            }
         }
+    }
+
+    /** Defines a function of two texts, which gives NULL if one is NULL. */
+    private void define(String name, BiFunction<String, String, @Nullable String> function) throws SQLException {
+        DuckDBFunctions.scalarFunction()
+                .withName(name)
+                .withParameters(String.class, String.class)
+                .withReturnType(String.class)
+                .withVectorizedFunction((in, out) -> {
+                    org.duckdb.DuckDBReadableVector first = in.vector(0);
+                    org.duckdb.DuckDBReadableVector second = in.vector(1);
+                    @Nullable String[] results = new String[(int) in.rowCount()];
+                    for (int row = 0; row < results.length; row++)
+                        if (!first.isNull(row) && !second.isNull(row))
+                            results[row] = function.apply(first.getString(row), second.getString(row));
+                    out.setStrings(0, results);
+                })
+                .register(root);
     }
 
     /** @throws SqlFailure if DuckDB cannot be loaded here */
@@ -69,7 +106,7 @@ public final class Database {
     public DuckSession session(String timeZone, Runnable checkNotCancelled) {
         try {
             return DuckSession.open(
-                    root.unwrap(DuckDBConnection.class).duplicate(), scans, timeZone, checkNotCancelled);
+                    root.unwrap(DuckDBConnection.class).duplicate(), scans, macros, timeZone, checkNotCancelled);
         } catch (SQLException failed) {
             throw new IllegalStateException("DuckDB refuses a connection", failed);
         }

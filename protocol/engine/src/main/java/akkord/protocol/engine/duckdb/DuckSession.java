@@ -1,5 +1,6 @@
 package akkord.protocol.engine.duckdb;
 
+import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -70,14 +71,23 @@ public final class DuckSession implements AutoCloseable {
     private volatile @Nullable Statement running;
     private volatile @Nullable RuntimeException scanFailure;
 
-    private DuckSession(Connection connection, ScanFunction scans, Runnable checkNotCancelled) {
+    private final Set<String> macros;
+    private final java.util.concurrent.atomic.AtomicLong rounded = new java.util.concurrent.atomic.AtomicLong();
+
+    private DuckSession(Connection connection, ScanFunction scans, Set<String> macros, Runnable checkNotCancelled) {
         this.connection = connection;
         this.scans = scans;
+        this.macros = macros;
         this.checkNotCancelled = checkNotCancelled;
     }
 
-    static DuckSession open(Connection connection, ScanFunction scans, String timeZone, Runnable checkNotCancelled) {
-        DuckSession session = new DuckSession(connection, scans, checkNotCancelled);
+    static DuckSession open(
+            Connection connection,
+            ScanFunction scans,
+            Set<String> macros,
+            String timeZone,
+            Runnable checkNotCancelled) {
+        DuckSession session = new DuckSession(connection, scans, macros, checkNotCancelled);
         try {
             // The first rows leave only when this buffer is full.
             session.execute("SET SESSION streaming_buffer_size = '128KB'");
@@ -103,6 +113,27 @@ public final class DuckSession implements AutoCloseable {
         long handle = scans.register(counter);
         handles.add(handle);
         return ScanFunction.COUNT + "(" + handle + ", coalesce(" + anyColumn + ", 0)) < 0";
+    }
+
+    /** Whether setup.sql defines it. */
+    public boolean hasMacro(String name) {
+        return macros.contains(name);
+    }
+
+    /** Returns the literal by which the macro {@code pg_count_rounded} counts for {@link #takeNotices}. */
+    public String roundingCounter() {
+        long handle = scans.register(rounded::incrementAndGet);
+        handles.add(handle);
+        return "'" + handle + "'";
+    }
+
+    /** About the expressions that were evaluated since the last call. */
+    public List<SqlNotice> takeNotices() {
+        if (rounded.getAndSet(0) == 0) return List.of();
+        return List.of(SqlNotice.newBuilder()
+                .setMessage("a cast to numeric has rounded values to " + ResultType.BARE_NUMERIC_SCALE
+                        + " digits after the point; name a scale to keep more, as in numeric(38, 18)")
+                .build());
     }
 
     /** Returns the number of rows that it changed, if it is an INSERT or DELETE. */

@@ -149,6 +149,15 @@ public final class Trees {
                 : Optional.empty();
     }
 
+    /** The queries that a set operation combines. */
+    public static List<ObjectNode> branches(JsonNode query) {
+        List<ObjectNode> branches = new ArrayList<>();
+        query.path("children").forEach(child -> branches.add((ObjectNode) child));
+        for (String side : List.of("left", "right"))
+            if (query.path(side) instanceof ObjectNode branch) branches.add(branch);
+        return branches;
+    }
+
     /** The operands of nested ANDs; none if there is no condition. */
     public static List<JsonNode> conjuncts(JsonNode condition) {
         if (!condition.isObject()) return List.of();

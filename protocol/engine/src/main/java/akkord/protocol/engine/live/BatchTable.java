@@ -63,7 +63,8 @@ final class BatchTable {
         duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS " + select);
         batch = List.of();
         if (problems.records() == 0) return problems;
-        for (PartitionRecords partition : records) partition.getRecordsList().forEach(topic.survey()::widen);
+        for (PartitionRecords partition : records)
+            partition.getRecordsList().forEach(record -> topic.survey().widen(partition.getPartition(), record));
         if (!topic.table().equals(table)) throw new ColumnsChanged();
         return problems;
     }

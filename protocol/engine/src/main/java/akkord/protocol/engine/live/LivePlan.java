@@ -3,17 +3,20 @@ package akkord.protocol.engine.live;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.plan.ColumnNames;
 import akkord.protocol.engine.plan.Planner;
 import akkord.protocol.engine.plan.TableReference;
 import akkord.protocol.engine.plan.WindowCall;
 import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -37,6 +40,11 @@ record LivePlan(
         Aggregates aggregates = new Aggregates(duck);
         List<TableReference> tables = TableReference.in(query);
         TableReference stream = LiveRules.check(query, tables, aggregates);
+
+        Map<JsonNode, TopicTable> columns = new java.util.IdentityHashMap<>();
+        for (TableReference each : tables)
+            columns.put(each.node(), planner.topic(each.name()).table(ReadRange.ALL.withRecordsMax(0)));
+        ColumnNames.resolve(duck, query, columns);
         Predicate<String> used = usedColumns(query);
         List<LatestTable> latest = new ArrayList<>();
         for (TableReference table : tables) {

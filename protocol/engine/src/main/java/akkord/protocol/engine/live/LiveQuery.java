@@ -60,6 +60,10 @@ public final class LiveQuery {
         while (true) {
             LivePlan plan = planner.withRareColumns(() -> LivePlan.of(duck, link, planner, query));
             if (checkpoint.getTopicId().isEmpty()) checkpoint = first(plan);
+            checkpoint = checkpoint.toBuilder()
+                    .clearColumns()
+                    .addAllColumns(planner.columns())
+                    .build();
             if (statement.getChecksReplay()) checkReplay(plan);
             Run run = new Run(plan);
             if (statement.getRequest().getDescribeOnly()) {

@@ -20,12 +20,28 @@ final class Admission {
     private static final Set<String> QUERIES = Set.of("SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE");
     private static final Set<String> TABLES =
             Set.of("BASE_TABLE", "SUBQUERY", "JOIN", "EMPTY", "EXPRESSION_LIST", "TABLE_FUNCTION");
-    private static final Set<String> TABLE_FUNCTIONS =
-            Set.of("generate_series", "range", "unnest", "json_each", "json_tree", "pg_get_keywords");
+    private static final Set<String> TABLE_FUNCTIONS = Set.of(
+            "generate_series",
+            "range",
+            "unnest",
+            "json_each",
+            "json_tree",
+            "pg_get_keywords",
+            "jsonb_each",
+            "json_array_elements",
+            "jsonb_array_elements",
+            "json_array_elements_text",
+            "jsonb_array_elements_text");
 
     /** These plan SQL that this class has not seen, or reach beyond the statement. */
-    private static final Set<String> REFUSED_FUNCTIONS =
-            Set.of("json_serialize_plan", "write_log", "getenv", "akkord_count", "current_query");
+    private static final Set<String> REFUSED_FUNCTIONS = Set.of(
+            "json_serialize_plan",
+            "write_log",
+            "getenv",
+            "akkord_count",
+            "akkord_rounded",
+            "pg_count_rounded",
+            "current_query");
 
     /** These take a value for DuckDB's internal state. A crafted one could corrupt a process that live queries of several users share. */
     private static final Pattern INTERNAL_FUNCTIONS = Pattern.compile(
@@ -66,7 +82,7 @@ final class Admission {
                                 SqlState.INSUFFICIENT_PRIVILEGE,
                                 "the table function \"" + function + "\" is not available")
                         .withHint(
-                                "There are generate_series, range, unnest, json_each, json_tree, tumble, hop and session.");
+                                "There are generate_series, range, unnest, json_each, json_tree, json_array_elements, tumble, hop and session.");
             // The arguments are evaluated apart from the statement, where the name of a WITH query would mean a table
             // of DuckDB.
             if (WindowCall.isWindow(table) && Trees.any(table.path("function"), Trees::isQuery))

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds the comparisons with constants that every row of a table must pass to be in its query's result. */
@@ -85,7 +86,10 @@ final class Conditions {
             add(condition.path("input"), "<=", List.of(condition.path("upper")));
         } else if (Trees.type(condition).equals("COMPARE_IN"))
             add(children.get(0), "=", children.subList(1, children.size()));
-        else if (Trees.functionName(condition).equals("~~")) add(children.get(0), "LIKE", children.subList(1, 2));
+        else if (Trees.functionName(condition).equals("~~")
+                || (Trees.functionName(condition).equals("like_escape")
+                        && Trees.literal(children.get(2)).equals(Optional.of("\\"))))
+            add(children.get(0), "LIKE", children.subList(1, 2));
     }
 
     private static String mirrored(String operator) {

@@ -8,18 +8,24 @@ import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.ResultType;
 import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.topic.FieldType;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.engine.topic.Topics;
 import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlType;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Plans one statement. */
@@ -79,6 +85,10 @@ public final class Planner {
         }
     }
 
+    public List<TopicColumns> columns() {
+        return topics.columns();
+    }
+
     public SqlFailure explain(DuckSession.Failed failed) {
         if (failed.detail("exception_message").contains("Only SELECT statements")) return Admission.readOnly();
         return errors.explain(failed, topics.columnNames());
@@ -88,25 +98,54 @@ public final class Planner {
         boolean hasParameters = Trees.any(query, node -> Trees.is(node, "PARAMETER"));
         List<TableReference> tables = TableReference.in(query);
         CatalogFilter filter = new CatalogFilter(tables);
-        List<ReadRange> ranges = new ArrayList<>();
-        // A statement that is only described does not tell which records it will read.
-        for (TableReference table : tables)
-            ranges.add(hasParameters ? ReadRange.ALL.withRecordsMax(0) : new Pushdown(duck).range(table));
-        for (int i = 0; i < tables.size(); i++) {
-            TableReference table = tables.get(i);
-            boolean isCatalog = !table.isWindow() && Catalog.has(table.schema(), table.name());
-            table.replace(
-                    duck,
-                    isCatalog ? catalog.select(table.schema(), table.name(), filter) : select(table, ranges.get(i)));
+        // The values of a topic are not even surveyed for a statement such as SELECT count(*).
+        boolean needsFields = Trees.any(query, Planner::mayNeedFields);
+        Map<JsonNode, TopicTable> columns = new java.util.IdentityHashMap<>();
+        List<Supplier<String>> selects = new ArrayList<>();
+        for (TableReference named : tables) {
+            if (!named.isWindow() && Catalog.has(named.schema(), named.name())) {
+                String select = catalog.select(named.schema(), named.name(), filter);
+                selects.add(() -> select);
+                continue;
+            }
+            TopicSnapshot topic = topic(named.name());
+            TableReference reference = topic.keyColumn().isEmpty() || named.isWindow() ? named : named.asLatest();
+            // A statement that is only described does not tell which records it will read.
+            ReadRange range = hasParameters
+                    ? ReadRange.ALL.withRecordsMax(0)
+                    : new Pushdown(duck).range(reference, keyField(topic));
+            TopicTable table = needsFields ? topic.table(range) : topic.withoutFields();
+            columns.put(reference.node(), table);
+            selects.add(() -> select(reference, topic, table, range));
         }
+        ColumnNames.resolve(duck, query, columns);
+        for (int i = 0; i < tables.size(); i++)
+            tables.get(i).replace(duck, selects.get(i).get());
         List<String> parameterTypes = hasParameters ? typeParameters(query) : List.of();
         String sql = duck.print(query);
         return new Plan(sql, duck.describe(sql), parameterTypes);
     }
 
-    private String select(TableReference reference, ReadRange range) {
-        TopicSnapshot topic = topic(reference.name());
-        TopicTable table = topic.table(range);
+    private static boolean mayNeedFields(JsonNode node) {
+        if (Trees.is(node, "COLUMN_REF"))
+            return !Set.of("_partition", "_offset", "_timestamp").contains(Trees.columnName(node));
+        return Trees.is(node, "STAR")
+                || Trees.is(node, "POSITIONAL_REFERENCE")
+                || node.path("ref_type").asText().equals("NATURAL")
+                || !node.path("using_columns").isEmpty()
+                || !node.path("column_name_alias").isEmpty();
+    }
+
+    private static Optional<TopicTable.Field> keyField(TopicSnapshot topic) {
+        if (topic.keyColumn().isEmpty()) return Optional.empty();
+        return topic.sampledTable().fields().stream()
+                .filter(field -> field.name().equals(topic.keyColumn())
+                        && Set.of(FieldType.Kind.TEXT, FieldType.Kind.INTEGER)
+                                .contains(field.type().kind()))
+                .findAny();
+    }
+
+    private String select(TableReference reference, TopicSnapshot topic, TopicTable table, ReadRange range) {
         String scan = duck.register(reference.isLatest() ? topic.latestRows(table, range) : topic.rows(table, range));
         String rows = reference.isLatest() ? TopicTable.latest(table.select(scan, column -> true)) : table.select(scan);
         if (!reference.isWindow()) return rows;
@@ -114,7 +153,8 @@ public final class Planner {
         Problems problems = topic.newProblems();
         String counted = duck.counting(() -> problems.add(WindowCall.WITHOUT_TIME, 1), WindowCall.TIME);
         String timed = "SELECT * FROM (" + window.timed(duck, rows, reference.alias()) + ") WHERE CASE WHEN "
-                + WindowCall.TIME + " IS NULL THEN " + counted + " ELSE true END";
+                + WindowCall.TIME + " IS NULL THEN " + counted + " WHEN " + WindowCall.IN_SECONDS + " THEN NOT "
+                + duck.counting(() -> problems.add(WindowCall.SECONDS, 1), WindowCall.TIME) + " ELSE true END";
         return window.windows(timed, reference.alias());
     }
 

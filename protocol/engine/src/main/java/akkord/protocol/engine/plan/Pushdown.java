@@ -3,11 +3,14 @@ package akkord.protocol.engine.plan;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.plan.Conditions.Comparison;
+import akkord.protocol.engine.topic.FieldType;
 import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.ReadRange.Span;
+import akkord.protocol.engine.topic.TopicTable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,13 +30,20 @@ final class Pushdown {
         this.duck = duck;
     }
 
-    ReadRange range(TableReference table) {
+    /** @param keyColumn the column whose text is the key; may be empty */
+    ReadRange range(TableReference table, Optional<TopicTable.Field> keyColumn) {
         ReadRange range = ReadRange.ALL;
         // Which record is a key's latest, and where a session begins, depend on the records outside a range.
         if (Trees.functionName(table.node().path("function")).equals("session")) return range;
         for (Comparison comparison : Conditions.on(table)) {
             if (comparison.column().equals("_key"))
-                range = key(comparison).map(range::withKey).orElse(range);
+                range = keys(comparison, false).map(range::withKeys).orElse(range);
+            else if (keyColumn
+                    .filter(key -> key.column().equalsIgnoreCase(comparison.column()))
+                    .isPresent())
+                range = keys(comparison, keyColumn.get().type().kind() == FieldType.Kind.INTEGER)
+                        .map(range::withKeys)
+                        .orElse(range);
             else if (!table.isLatest()) range = narrow(range, comparison);
         }
         return table.isLatest() || table.isWindow()
@@ -42,12 +52,21 @@ final class Pushdown {
     }
 
     /** Not for a key that is compared with a number, or that stands for bytes. */
-    private Optional<String> key(Comparison comparison) {
-        if (!comparison.operator().equals("=") || comparison.values().size() != 1) return Optional.empty();
-        JsonNode value = comparison.values().get(0);
-        if (Trees.any(value, part -> Trees.is(part, "COLLATE"))) return Optional.empty();
-        return evaluate("SELECT CASE WHEN typeof(v) = 'VARCHAR' THEN CAST(v AS VARCHAR) END", value)
-                .filter(key -> !key.startsWith("\\x"));
+    private Optional<List<String>> keys(Comparison comparison, boolean areIntegers) {
+        if (!comparison.operator().equals("=") || comparison.values().size() > VALUES_MAX) return Optional.empty();
+        Set<String> keys = new LinkedHashSet<>();
+        for (JsonNode value : comparison.values()) {
+            if (Trees.any(value, part -> Trees.is(part, "COLLATE"))) return Optional.empty();
+            Optional<String> key = evaluate(
+                            "SELECT CASE WHEN typeof(v) IN ("
+                                    + (areIntegers ? "'SMALLINT', 'INTEGER', 'BIGINT'" : "'VARCHAR'")
+                                    + ") THEN CAST(v AS VARCHAR) END",
+                            value)
+                    .filter(text -> !text.startsWith("\\x"));
+            if (key.isEmpty()) return Optional.empty();
+            keys.add(key.get());
+        }
+        return Optional.of(List.copyOf(keys));
     }
 
     private ReadRange narrow(ReadRange range, Comparison comparison) {

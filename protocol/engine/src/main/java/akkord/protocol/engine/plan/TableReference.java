@@ -86,6 +86,10 @@ public record TableReference(ObjectNode node, ObjectNode select, String schema, 
         return schema.equals(LATEST);
     }
 
+    public TableReference asLatest() {
+        return new TableReference(node, select, LATEST, name, alias);
+    }
+
     public boolean isWindow() {
         return WindowCall.isWindow(node);
     }

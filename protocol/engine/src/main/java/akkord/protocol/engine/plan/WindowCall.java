@@ -27,6 +27,12 @@ public record WindowCall(String time, long slide, long size, List<String> keys) 
 
     public static final String WITHOUT_TIME = "no valid time for the window, and so no window";
 
+    /** Whether {@link #TIME} is in the first months of 1970, where the seconds of the years 1973 to 2286 land if they are taken for milliseconds. */
+    public static final String IN_SECONDS = TIME + " BETWEEN 100000000000 AND 9999999999999";
+
+    public static final String SECONDS =
+            "a time in early 1970: a number counts as milliseconds, so write to_timestamp(time) for seconds";
+
     private static final int WINDOWS_EACH_ROW_MAX = 10_000;
     private static final long SIZE_MAX = 100L * 366 * 86_400_000_000L;
 

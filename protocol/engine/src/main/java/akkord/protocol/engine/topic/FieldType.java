@@ -1,9 +1,11 @@
 package akkord.protocol.engine.topic;
 
 import akkord.protocol.grpc.engine.FieldSummaryOrBuilder;
+import akkord.protocol.sql.DeclaredColumn;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.duckdb.DuckDBColumnType;
 
@@ -54,13 +56,28 @@ public record FieldType(Kind kind, String sql, int scale) {
         }
     }
 
-    /** The kind that most values have, wide enough for all values of that kind. A tie goes to the kind that loses less. */
+    /** Wide enough for all values of the field's kind. */
     static FieldType of(FieldSummaryOrBuilder seen) {
-        long most = Math.max(
-                Math.max(seen.getBooleans(), seen.getNumbers()), Math.max(seen.getStrings(), seen.getNested()));
-        if (seen.getStrings() == most) return STRINGS.getOrDefault(seen.getStringKind(), TEXT);
-        if (seen.getNested() == most) return JSON;
-        return seen.getNumbers() == most ? number(seen) : BOOLEAN;
+        return switch (seen.getKind()) {
+            case BOOLEANS -> BOOLEAN;
+            case NUMBERS -> number(seen);
+            case NESTED -> JSON;
+            default -> STRINGS.getOrDefault(seen.getStringKind(), TEXT);
+        };
+    }
+
+    static FieldType of(DeclaredColumn column) {
+        return switch (column.type()) {
+            case BOOL -> BOOLEAN;
+            case INT2, INT4, INT8 -> BIGINT;
+            case FLOAT4, FLOAT8 -> DOUBLE;
+            case NUMERIC -> decimal(column.scale());
+            case JSON -> JSON;
+            case BYTEA -> formatted("BLOB");
+            case TIMESTAMPTZ -> formatted("TIMESTAMP WITH TIME ZONE");
+            case UUID, DATE, TIME, TIMESTAMP -> formatted(column.type().name());
+            case TEXT, INTERVAL -> TEXT;
+        };
     }
 
     private static FieldType number(FieldSummaryOrBuilder seen) {
@@ -79,7 +96,8 @@ public record FieldType(Kind kind, String sql, int scale) {
 
     /** For {@link Kind#FORMATTED}. JSON Schema's formats and Avro's UUIDs are only annotations, so a value may be any string. */
     boolean isWellFormed(String text) {
-        if (sql.equals("BLOB")) return true;
+        if (sql.equals("BLOB"))
+            return com.google.common.io.BaseEncoding.base64().canDecode(text) && text.length() % 4 == 0;
         if (sql.equals("UUID")) return UUID.matcher(text).matches();
         if (!TIME_CHARACTERS.matcher(text).matches()) return false;
         DateTimeFormatter format =

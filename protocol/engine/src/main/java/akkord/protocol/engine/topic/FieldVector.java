@@ -15,6 +15,8 @@ final class FieldVector {
 
     private final FieldType type;
     private final String misfit;
+    private final String rounded;
+    private boolean isRounded;
     private final boolean[] present;
 
     /** Booleans, integers, or the bits of doubles. */
@@ -31,11 +33,12 @@ final class FieldVector {
                 + (type.kind() == FieldType.Kind.TEXT
                         ? "a string, and is read as its JSON text"
                         : "of the type " + ResultType.of(type.sql()).element().longName() + ", and is read as NULL");
+        rounded = "a field \"" + field.name() + "\" with more digits than double precision holds, which is rounded";
     }
 
     /** The fault of a record for which {@link #read} returns false. */
     String misfit() {
-        return misfit;
+        return isRounded ? rounded : misfit;
     }
 
     void clear(int row) {
@@ -46,6 +49,7 @@ final class FieldVector {
     boolean read(int row, JsonParser value, byte[] json, boolean isDecoded) throws IOException {
         JsonToken token = value.currentToken();
         clear(row);
+        isRounded = false;
         if (token == JsonToken.VALUE_NULL) return true;
         return switch (type.kind()) {
             case BOOLEAN -> token.isBoolean() && set(row, value.getBooleanValue() ? 1 : 0);
@@ -53,13 +57,9 @@ final class FieldVector {
                 token == JsonToken.VALUE_NUMBER_INT
                         && value.getNumberType() != JsonParser.NumberType.BIG_INTEGER
                         && set(row, value.getLongValue());
-            case DOUBLE ->
-                token.isNumeric()
-                        ? setDouble(row, value.getDoubleValue())
-                        : isDecoded && setNotFinite(row, value.getText());
+            case DOUBLE -> token.isNumeric() ? setDouble(row, value) : isDecoded && setNotFinite(row, value.getText());
             case FORMATTED ->
                 token == JsonToken.VALUE_STRING
-                        && isDecoded
                         && type.isWellFormed(value.getText())
                         && set(row, value.getText().getBytes(UTF_8));
             case DECIMAL -> token.isNumeric() && setDecimal(row, value);
@@ -96,6 +96,11 @@ final class FieldVector {
         else vector.setBoolean(row, numbers[row] != 0);
     }
 
+    private boolean setDouble(int row, JsonParser number) throws IOException {
+        isRounded = !NumberSize.fitsDouble(number);
+        return setDouble(row, number.getDoubleValue()) && !isRounded;
+    }
+
     private boolean setDouble(int row, double number) {
         return set(row, Double.doubleToRawLongBits(number));
     }
@@ -108,7 +113,7 @@ final class FieldVector {
     private boolean setDecimal(int row, JsonParser value) throws IOException {
         BigDecimal number;
         try {
-            number = new BigDecimal(value.getText());
+            number = new BigDecimal(value.getText()).stripTrailingZeros();
         } catch (NumberFormatException hugeExponent) {
             return false;
         }

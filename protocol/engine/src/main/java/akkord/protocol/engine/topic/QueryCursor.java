@@ -34,6 +34,9 @@ final class QueryCursor implements RecordCursor {
     private Iterator<FoundRecord> records = Collections.emptyIterator();
     private int partition = -1;
     private int query = NONE;
+    /** The index of the key that is being looked up in the partition. */
+    private int key;
+
     private long position;
     private long recordsLeft;
 
@@ -87,9 +90,11 @@ final class QueryCursor implements RecordCursor {
 
     private boolean openNextPartition() {
         isInTail = readsTail && !isInTail && partition >= 0;
-        if (!isInTail)
+        if (!isInTail && (partition < 0 || ++key >= range.keys().size())) {
+            key = 0;
             do if (++partition >= spans.size()) return false;
             while (spans.get(partition).isEmpty());
+        }
         Span span = isInTail ? new Span(spans.get(partition).below(), Long.MAX_VALUE) : spans.get(partition);
         QueryRequest.Builder request = QueryRequest.newBuilder()
                 .addTopics(QueriedTopic.newBuilder().setName(topic).addPartitions(partition))
@@ -102,7 +107,8 @@ final class QueryCursor implements RecordCursor {
             request.setSinceMs(range.timesMillis().from());
         if (range.timesMillis().below() != Long.MAX_VALUE)
             request.setUntilMs(range.timesMillis().below());
-        range.key().map(ByteString::copyFromUtf8).ifPresent(request::setKey);
+        if (!range.keys().isEmpty())
+            request.setKey(ByteString.copyFromUtf8(range.keys().get(key)));
         position = span.from();
         query = link.newCallId();
         link.request(NodeCall.newBuilder().setId(query).setQuery(request));
@@ -126,7 +132,7 @@ final class QueryCursor implements RecordCursor {
     }
 
     private void advanceTo(long offset) {
-        if (!isInTail) progress.done(Math.max(0, offset - position));
+        if (!isInTail && key == 0) progress.done(Math.max(0, offset - position));
         position = Math.max(position, offset);
     }
 }

@@ -1,18 +1,17 @@
 package akkord.protocol.engine.topic;
 
-import java.util.Optional;
+import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
  * The records of a topic that a statement can need. It may include more, since the statement still applies its conditions.
  *
+ * @param keys empty for any
  * @param recordsMax the statement uses only so many, from the start
  */
-public record ReadRange(
-        IntPredicate partitions, Span offsets, Span timesMillis, Optional<String> key, long recordsMax) {
+public record ReadRange(IntPredicate partitions, Span offsets, Span timesMillis, List<String> keys, long recordsMax) {
 
-    public static final ReadRange ALL =
-            new ReadRange(partition -> true, Span.ALL, Span.ALL, Optional.empty(), Long.MAX_VALUE);
+    public static final ReadRange ALL = new ReadRange(partition -> true, Span.ALL, Span.ALL, List.of(), Long.MAX_VALUE);
 
     public record Span(long from, long below) {
         public static final Span ALL = new Span(Long.MIN_VALUE, Long.MAX_VALUE);
@@ -36,26 +35,26 @@ public record ReadRange(
     }
 
     public ReadRange withPartitions(IntPredicate more) {
-        return new ReadRange(partitions.and(more), offsets, timesMillis, key, recordsMax);
+        return new ReadRange(partitions.and(more), offsets, timesMillis, keys, recordsMax);
     }
 
     public ReadRange withOffsets(Span more) {
-        return new ReadRange(partitions, offsets.and(more), timesMillis, key, recordsMax);
+        return new ReadRange(partitions, offsets.and(more), timesMillis, keys, recordsMax);
     }
 
     public ReadRange withTimes(Span more) {
-        return new ReadRange(partitions, offsets, timesMillis.and(more), key, recordsMax);
+        return new ReadRange(partitions, offsets, timesMillis.and(more), keys, recordsMax);
     }
 
-    public ReadRange withKey(String only) {
-        return new ReadRange(partitions, offsets, timesMillis, Optional.of(only), recordsMax);
+    public ReadRange withKeys(List<String> only) {
+        return new ReadRange(partitions, offsets, timesMillis, only, recordsMax);
     }
 
     ReadRange withAnyKey() {
-        return key.isEmpty() ? this : new ReadRange(partitions, offsets, timesMillis, Optional.empty(), recordsMax);
+        return keys.isEmpty() ? this : new ReadRange(partitions, offsets, timesMillis, List.of(), recordsMax);
     }
 
     public ReadRange withRecordsMax(long most) {
-        return new ReadRange(partitions, offsets, timesMillis, key, most);
+        return new ReadRange(partitions, offsets, timesMillis, keys, most);
     }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.topic;
 
+import java.util.stream.Stream;
 import org.duckdb.DuckDBColumnType;
 
 /** The columns that every topic has, whatever its values hold. They are the first of its row source, in this order. */
@@ -23,6 +24,10 @@ public enum RecordColumn {
         this.columnName = columnName;
         this.vector = vector;
         this.sqlType = sqlType;
+    }
+
+    public static boolean isNamed(String name) {
+        return Stream.of(values()).anyMatch(column -> column.columnName.equalsIgnoreCase(name));
     }
 
     public String columnName() {

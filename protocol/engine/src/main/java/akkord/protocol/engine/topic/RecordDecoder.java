@@ -1,51 +1,40 @@
 package akkord.protocol.engine.topic;
 
-import akkord.protocol.engine.link.SessionLink;
-import akkord.protocol.grpc.engine.NodeCall;
-import akkord.protocol.grpc.engine.SchemaRequest;
-import akkord.protocol.grpc.engine.SchemaText;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schemas.Field;
 import akkord.protocol.schemas.InvalidPayloadException;
-import akkord.protocol.schemas.InvalidSchemaException;
-import akkord.protocol.schemas.JsonStyle;
-import akkord.protocol.schemas.ParsedSchema;
-import akkord.protocol.schemas.SchemaLimits;
-import akkord.protocol.schemas.SchemaSource;
-import akkord.protocol.schemas.parser.SchemaParser;
+import akkord.protocol.schemas.PayloadType;
 import akkord.protocol.schemas.wire.Envelope;
 import akkord.protocol.schemas.wire.Payload;
 import akkord.protocol.schemas.wire.SchemaId;
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns keys and values that name a registered schema into JSON, for one statement. Any thread. */
+/** Turns the keys and values of one topic that name a registered schema into JSON. Values are resolved against the table's schema. Any thread. */
 final class RecordDecoder {
-
-    /** Other binary data may begin like a schema id, and each unknown id costs a request to the registry. */
-    private static final int UNKNOWN_IDS_MAX = 100;
 
     /** @param json null if the bytes do not match their schema */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Decoded(byte @Nullable [] json, List<Field> fields) {}
+    record Decoded(byte @Nullable [] json, List<Field> fields, int schema) {}
 
     private record TypeName(SchemaId schema, List<Integer> message) {}
 
-    private final SessionLink link;
+    private final Schemas schemas;
+    private final Supplier<Optional<Schemas.Registered>> table;
     private final Map<TypeName, List<Field>> fields = new ConcurrentHashMap<>();
-    private final Map<SchemaId, Optional<ParsedSchema>> schemas = new HashMap<>();
-    private int unknownIds;
 
-    RecordDecoder(SessionLink link) {
-        this.link = link;
+    /** @param table asked once, and only if the topic uses schemas */
+    RecordDecoder(Schemas schemas, Supplier<Optional<Schemas.Registered>> table) {
+        this.schemas = schemas;
+        this.table = Suppliers.memoize(table::get);
     }
 
     /** Null unless the value names a registered schema. */
@@ -59,14 +48,29 @@ final class RecordDecoder {
         return record.hasKey() ? decode(record.getKey(), record, Envelope.KEY_HEADER) : null;
     }
 
-    /** Those of the latest schema of the subject {@code TOPIC-value}; none if there is none that the user may read. */
-    List<Field> declaredFields(String topic) {
+    /** The id of the table's schema; 0 if it has none. */
+    int tableSchema() {
+        return table.get().map(Schemas.Registered::id).orElse(0);
+    }
+
+    List<Field> tableFields() {
         try {
-            return lookUp(SchemaRequest.newBuilder().setSubject(topic + "-value"))
-                    .map(schema -> schema.payloadType().fields())
+            return table.get()
+                    .map(found -> found.schema().payloadType().fields())
                     .orElse(List.of());
         } catch (InvalidPayloadException noMessage) {
             return List.of();
+        }
+    }
+
+    /** The version of the writer's type in the table's schema, or else the writer's. */
+    private PayloadType reader(PayloadType writer) {
+        try {
+            return table.get()
+                    .map(found -> found.schema().payloadType(writer.name()))
+                    .orElse(writer);
+        } catch (InvalidPayloadException otherMessage) {
+            return writer;
         }
     }
 
@@ -79,41 +83,18 @@ final class RecordDecoder {
         // No text begins with the byte 0 or 1.
         if (header == null && (bytes.isEmpty() || (bytes.byteAt(0) & 0xFE) != 0)) return null;
         Envelope envelope = Envelope.of(ByteBuffer.wrap(bytes.toByteArray()), header);
-        ParsedSchema schema =
-                envelope == null ? null : find(envelope.schemaId()).orElse(null);
+        Schemas.Registered schema =
+                envelope == null ? null : schemas.find(envelope.schemaId()).orElse(null);
         if (envelope == null || schema == null) return null;
         try {
-            Payload payload = envelope.open(schema);
+            Payload payload = envelope.open(schema.schema());
             List<Field> declared = fields.computeIfAbsent(
                     new TypeName(envelope.schemaId(), payload.type().messageIndexes()),
                     first -> payload.type().fields());
-            return new Decoded(payload.toJson(JsonStyle.PLAIN), declared);
+            PayloadType reader = headerName.equals(Envelope.VALUE_HEADER) ? reader(payload.type()) : payload.type();
+            return new Decoded(payload.type().toJsonFor(reader, payload.bytes()), declared, schema.id());
         } catch (InvalidPayloadException mismatch) {
-            return new Decoded(null, List.of());
-        }
-    }
-
-    private synchronized Optional<ParsedSchema> find(SchemaId id) {
-        if (schemas.containsKey(id) || unknownIds >= UNKNOWN_IDS_MAX) return schemas.getOrDefault(id, Optional.empty());
-        Optional<ParsedSchema> found = lookUp(
-                id instanceof SchemaId.Guid guid
-                        ? SchemaRequest.newBuilder().setGuid(guid.guid().toString())
-                        : SchemaRequest.newBuilder().setId(((SchemaId.Numeric) id).id()));
-        if (found.isEmpty()) unknownIds++;
-        schemas.put(id, found);
-        return found;
-    }
-
-    private Optional<ParsedSchema> lookUp(SchemaRequest.Builder request) {
-        SchemaText schema = link.call(NodeCall.newBuilder().setSchema(request), SchemaText.parser());
-        if (schema.getType().isEmpty()) return Optional.empty();
-        SchemaLimits limits = SchemaLimits.from(com.typesafe.config.ConfigFactory.parseString(schema.getLimits()));
-        try {
-            return Optional.of(new SchemaParser(limits)
-                    .parse(new SchemaSource(
-                            SchemaType.valueOf(schema.getType()), schema.getText(), schema.getReferencesMap())));
-        } catch (InvalidSchemaException beyondTheLimits) {
-            return Optional.empty();
+            return new Decoded(null, List.of(), schema.id());
         }
     }
 }

@@ -64,7 +64,7 @@ final class RecordScan implements RowSource.Scan {
         for (int column : columns)
             if (column >= RECORD.length) fields.put(field(column).name(), new FieldVector(field(column), CHUNK_ROWS));
         vectors = fields.values().toArray(FieldVector[]::new);
-        readsAllFields = fields.size() == table.fields().size();
+        readsAllFields = !table.isDeclared() && fields.size() == table.fields().size();
     }
 
     @Override

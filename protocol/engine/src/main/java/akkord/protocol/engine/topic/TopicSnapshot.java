@@ -4,13 +4,19 @@ import akkord.protocol.engine.duckdb.RowSource;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.topic.ReadRange.Span;
 import akkord.protocol.grpc.engine.EngineSetup;
+import akkord.protocol.grpc.engine.FieldSummary;
 import akkord.protocol.grpc.engine.NodeCall;
 import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.engine.TopicState;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.SqlNotice;
+import akkord.protocol.schemas.wire.SchemaId;
+import akkord.protocol.sql.DeclaredColumn;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -26,7 +32,7 @@ import java.util.stream.IntStream;
  */
 public final class TopicSnapshot {
 
-    /** How many of the newest records stand for a topic that is too large to survey. */
+    /** How many of the oldest and newest records stand for a topic that is too large to survey. */
     private static final int SAMPLE_RECORDS = 2000;
 
     private final SessionLink link;
@@ -37,6 +43,10 @@ public final class TopicSnapshot {
     private final Progress scans;
     private final List<Span> spans;
     private final FieldSurvey survey;
+    /** The columns that a named live query has stored, which later changes of the topic do not affect. */
+    private final Optional<TopicColumns> stored;
+
+    private final String declared;
     private final List<Problems> problems = new CopyOnWriteArrayList<>();
 
     /** By partition. */
@@ -51,19 +61,26 @@ public final class TopicSnapshot {
             SessionLink link,
             EngineSetup setup,
             TopicState state,
-            RecordDecoder decoder,
+            Schemas schemas,
+            Optional<TopicColumns> stored,
             Progress discovery,
             Progress scans) {
         this.link = link;
         this.setup = setup;
         this.state = state;
-        this.decoder = decoder;
+        this.stored = stored;
+        declared = stored.map(TopicColumns::getDeclaredColumns).orElse(state.getDeclaredColumns());
+        decoder = new RecordDecoder(
+                schemas,
+                () -> stored.filter(columns -> columns.getTableSchema() > 0).isPresent()
+                        ? schemas.find(new SchemaId.Numeric(stored.get().getTableSchema()))
+                        : schemas.latest(state.getName() + "-value"));
         this.discovery = discovery;
         this.scans = scans;
         spans = state.getPartitionsList().stream()
                 .map(span -> new Span(span.getFrom(), span.getBelow()))
                 .toList();
-        TopicColumns known = state.getColumns();
+        TopicColumns known = stored.orElseGet(() -> remembered(schemas));
         survey = new FieldSurvey(known, decoder, setup.getColumnsMax());
         unsurveyed = IntStream.range(0, state.getPartitionsCount())
                 .mapToObj(partition -> spans.get(partition)
@@ -71,6 +88,45 @@ public final class TopicSnapshot {
                                 partition < known.getReadBelowCount() ? known.getReadBelow(partition) : 0,
                                 Long.MAX_VALUE)))
                 .toList();
+    }
+
+    /** What the node remembers, unless that came from another version of the table's schema, or from a schema that this user may not read. */
+    private TopicColumns remembered(Schemas schemas) {
+        TopicColumns known = state.getColumns();
+        boolean isValid = known.getWriterSchemasCount() == 0
+                || (known.getTableSchema() == decoder.tableSchema()
+                        && known.getWriterSchemasList().stream().allMatch(schemas::mayRead));
+        return isValid ? known : TopicColumns.getDefaultInstance();
+    }
+
+    /** The column that is the records' key, if the topic is a table of their latest values; else empty. */
+    public String keyColumn() {
+        return state.getKeyColumn();
+    }
+
+    /** How long a tombstone stays at least. */
+    public long deleteRetentionMillis() {
+        return state.hasCompactionLagMs() ? state.getDeleteRetentionMs() : Long.MAX_VALUE;
+    }
+
+    /** From these a later statement gets the same table. */
+    public TopicColumns columns() {
+        return survey.columns()
+                .setTopicId(id())
+                .setDeclaredColumns(declared)
+                .setTableSchema(usesSchema() ? decoder.tableSchema() : 0)
+                .build();
+    }
+
+    /** Only the {@link RecordColumn}s, for which no record is read. */
+    public TopicTable withoutFields() {
+        return TopicTable.of(name(), List.of(), true);
+    }
+
+    private boolean usesSchema() {
+        return survey.hasEncodedValues()
+                || stored.map(columns -> columns.getTableSchema() > 0)
+                        .orElse(state.getRequiresJsonSchema() || count(spans) == 0);
     }
 
     public String name() {
@@ -94,7 +150,7 @@ public final class TopicSnapshot {
     /** Columns that fit all records in the range. */
     public TopicTable table(ReadRange range) {
         isQueried = true;
-        if (count(spans) == 0) survey.declare(decoder.declaredFields(name()));
+        if (stored.isPresent() || (!declared.isBlank() && range.keys().isEmpty())) return table();
         if (range.equals(ReadRange.ALL) || count(unsurveyed) <= setup.getDiscoveryRecordsMax()) surveyAll();
         else {
             sample();
@@ -114,7 +170,14 @@ public final class TopicSnapshot {
 
     /** The columns as far as they are known. */
     public TopicTable table() {
-        return TopicTable.of(name(), survey.summaries(), survey.hasEncodedKeys());
+        if (!declared.isBlank()) return TopicTable.declared(name(), DeclaredColumn.parse(declared));
+        Map<String, FieldSummary> fields = new LinkedHashMap<>();
+        if (usesSchema())
+            decoder.tableFields().stream()
+                    .limit(setup.getColumnsMax())
+                    .forEach(field -> fields.put(field.name(), FieldSurvey.summary(field)));
+        survey.summaries().forEach(field -> fields.putIfAbsent(field.getName(), field));
+        return TopicTable.of(name(), List.copyOf(fields.values()), survey.hasEncodedKeys());
     }
 
     /** For records beyond this snapshot. */
@@ -137,7 +200,7 @@ public final class TopicSnapshot {
     private RowSource rows(TopicTable table, ReadRange wanted, boolean readsTail) {
         ReadRange range = lookedUp(wanted);
         List<Span> part = within(spans(), range);
-        long estimate = range.key().isPresent() ? 1 : Math.min(range.recordsMax(), count(part));
+        long estimate = !range.keys().isEmpty() ? range.keys().size() : Math.min(range.recordsMax(), count(part));
         return new RecordRows(
                 table,
                 decoder,
@@ -160,7 +223,7 @@ public final class TopicSnapshot {
     }
 
     boolean findRareColumns() {
-        if (!isQueried) return false;
+        if (!isQueried || !declared.isBlank() || stored.isPresent()) return false;
         int before = survey.summaries().size();
         surveyAll();
         return survey.summaries().size() > before;
@@ -183,10 +246,7 @@ public final class TopicSnapshot {
         unsurveyed = spans().stream()
                 .map(span -> new Span(span.below(), span.below()))
                 .toList();
-        TopicColumns.Builder known = TopicColumns.newBuilder()
-                .setTopicId(id())
-                .addAllFields(survey.summaries())
-                .setHasEncodedKeys(survey.hasEncodedKeys());
+        TopicColumns.Builder known = columns().toBuilder();
         unsurveyed.forEach(span -> known.addReadBelow(span.below()));
         link.request(NodeCall.newBuilder().setRemember(known));
     }
@@ -194,7 +254,13 @@ public final class TopicSnapshot {
     private void sample() {
         if (isSampled) return;
         isSampled = true;
-        int each = Math.max(1, SAMPLE_RECORDS / unsurveyed.size());
+        int each = Math.max(1, SAMPLE_RECORDS / 2 / unsurveyed.size());
+        // The first values decide the kinds.
+        survey(
+                unsurveyed.stream()
+                        .map(span -> span.and(new Span(span.from(), span.from() + each)))
+                        .toList(),
+                ReadRange.ALL);
         survey(
                 unsurveyed.stream()
                         .map(span -> span.and(new Span(span.below() - each, span.below())))
@@ -205,7 +271,8 @@ public final class TopicSnapshot {
     private void survey(List<Span> part, ReadRange range) {
         try (RecordCursor records =
                 new QueryCursor(link, name(), part, range, false, discovery, new Problems(name()))) {
-            for (FetchedRecord record = records.next(); record != null; record = records.next()) survey.add(record);
+            for (FetchedRecord record = records.next(); record != null; record = records.next())
+                survey.add(records.partition(), record);
         }
     }
 

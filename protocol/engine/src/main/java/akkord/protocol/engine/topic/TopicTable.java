@@ -2,6 +2,7 @@ package akkord.protocol.engine.topic;
 
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.grpc.engine.FieldSummary;
+import akkord.protocol.sql.DeclaredColumn;
 import akkord.protocol.sql.Lexer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,28 +14,55 @@ import java.util.function.Predicate;
 import org.duckdb.DuckDBColumnType;
 
 /** A topic's columns: the fields of its values in the order in which they were first seen, then the {@link RecordColumn}s. */
-public record TopicTable(String topic, List<Field> fields, boolean decodesKeys) {
+public record TopicTable(String topic, List<Field> fields, boolean decodesKeys, boolean isDeclared) {
 
     private static final List<RecordColumn> RECORD = List.of(RecordColumn.values());
 
     /** No name, and the columns that the SQL of windows adds. */
     private static final Set<String> RESERVED =
-            Set.of("", "__time", "__start", "__end", "__step", "__begins", "__session");
+            Set.of("", "__time", "__start", "__end", "__step", "__begins", "__row", "__key", "__session");
 
     /** @param column differs from the name if another column has that name in any case, since DuckDB ignores case */
-    public record Field(String name, String column, FieldType type) {}
+    public record Field(String name, String column, FieldType type, boolean isInferred) {
+        /** A number that no schema or declaration types. It means the same whether its column holds integers or fractions. */
+        public boolean isJsonNumber() {
+            return isInferred
+                    && Set.of(FieldType.Kind.INTEGER, FieldType.Kind.DOUBLE, FieldType.Kind.DECIMAL)
+                            .contains(type.kind());
+        }
+    }
 
     static TopicTable of(String topic, List<FieldSummary> summaries, boolean decodesKeys) {
+        Set<String> taken = reserved();
+        List<Field> fields = new ArrayList<>();
+        for (FieldSummary summary : summaries)
+            fields.add(new Field(
+                    summary.getName(),
+                    column(summary.getName(), taken),
+                    FieldType.of(summary),
+                    !summary.getHasSchema()));
+        return new TopicTable(topic, fields, decodesKeys, false);
+    }
+
+    static TopicTable declared(String topic, List<DeclaredColumn> columns) {
+        Set<String> taken = reserved();
+        List<Field> fields = new ArrayList<>();
+        for (DeclaredColumn declared : columns)
+            fields.add(new Field(declared.name(), column(declared.name(), taken), FieldType.of(declared), false));
+        return new TopicTable(topic, fields, true, true);
+    }
+
+    private static Set<String> reserved() {
         Set<String> taken = new HashSet<>(RESERVED);
         for (RecordColumn column : RECORD) taken.add(column.columnName());
-        List<Field> fields = new ArrayList<>();
-        for (FieldSummary summary : summaries) {
-            String base = summary.getName().replace('\0', '_');
-            String column = base;
-            for (int n = 1; !taken.add(column.toLowerCase(Locale.ROOT)); n++) column = base + "_" + n;
-            fields.add(new Field(summary.getName(), column, FieldType.of(summary)));
-        }
-        return new TopicTable(topic, fields, decodesKeys);
+        return taken;
+    }
+
+    private static String column(String field, Set<String> taken) {
+        String base = field.replace('\0', '_');
+        String column = base;
+        for (int n = 1; !taken.add(column.toLowerCase(Locale.ROOT)); n++) column = base + "_" + n;
+        return column;
     }
 
     /** The columns that users see. */

@@ -3,6 +3,7 @@ package akkord.protocol.engine.topic;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.grpc.engine.EngineSetup;
 import akkord.protocol.grpc.engine.NodeCall;
+import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.engine.TopicState;
 import akkord.protocol.grpc.v1.ListTopicsResponse;
 import akkord.protocol.grpc.v1.SqlNotice;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The topics as one statement sees them: those that its user may read, each as it was when the statement first named it. */
@@ -25,16 +27,19 @@ public final class Topics {
 
     private final SessionLink link;
     private final EngineSetup setup;
-    private final RecordDecoder decoder;
+    private final Schemas schemas;
+    private final List<TopicColumns> stored;
     private final Progress discovery;
     private final Progress scans;
     private final Map<String, TopicSnapshot> snapshots = new LinkedHashMap<>();
     private @Nullable List<String> names;
 
-    public Topics(SessionLink link, EngineSetup setup) {
+    /** @param stored the columns of a named live query's topics */
+    public Topics(SessionLink link, EngineSetup setup, List<TopicColumns> stored) {
+        this.stored = stored;
         this.link = link;
         this.setup = setup;
-        decoder = new RecordDecoder(link);
+        schemas = new Schemas(link);
         discovery = new Progress(link, true);
         scans = new Progress(link, false);
     }
@@ -87,6 +92,11 @@ public final class Topics {
                 .toList();
     }
 
+    /** Of all topics that the statement has named, for a named live query to store. */
+    public List<TopicColumns> columns() {
+        return snapshots.values().stream().map(TopicSnapshot::columns).toList();
+    }
+
     /** About the values that did not fit in the scans so far. */
     public List<SqlNotice> notices() {
         return snapshots.values().stream()
@@ -95,8 +105,14 @@ public final class Topics {
     }
 
     private TopicSnapshot exactly(String name) {
-        return snapshots.computeIfAbsent(
-                name, absent -> new TopicSnapshot(link, setup, describe(name), decoder, discovery, scans));
+        return snapshots.computeIfAbsent(name, absent -> {
+            TopicState state = describe(name);
+            Optional<TopicColumns> own = stored.stream()
+                    .filter(columns ->
+                            columns.getTopicId().equals(state.getColumns().getTopicId()))
+                    .findAny();
+            return new TopicSnapshot(link, setup, state, schemas, own, discovery, scans);
+        });
     }
 
     /** Waits out a change of leader. */

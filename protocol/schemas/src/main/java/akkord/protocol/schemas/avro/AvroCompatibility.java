@@ -83,7 +83,7 @@ final class AvroCompatibility {
                 .orElse(null);
     }
 
-    private static boolean matches(Schema reader, Schema writer) {
+    static boolean matches(Schema reader, Schema writer) {
         Type to = reader.getType();
         if (to == writer.getType())
             return !isNamed(reader)

@@ -53,6 +53,15 @@ final class AvroPayloads implements PayloadType {
     }
 
     @Override
+    public byte[] toJsonFor(PayloadType reader, ByteBuffer payload) {
+        if (!(reader instanceof AvroPayloads other) || other == this) return toJson(payload, JsonStyle.PLAIN);
+        byte[] bytes = bytes(payload);
+        AvroCheck.check(schema, bytes, limits);
+        return JsonOutput.write(
+                limits, out -> new AvroResolution(new AvroInput(bytes), out, limits).write(schema, other.schema));
+    }
+
+    @Override
     public byte[] fromJson(byte[] json, JsonStyle style) {
         try {
             AvroFromJson encoder = new AvroFromJson(limits, new Steps(limits, json.length));

@@ -63,6 +63,21 @@ final class ProtoPayloads implements PayloadType {
                         context.limits(), out -> new ProtoToJson(context, out, style).write(message, bytes)));
     }
 
+    /** Fields are matched by their numbers, so the reader's message parses the payload. */
+    @Override
+    public byte[] toJsonFor(PayloadType reader, ByteBuffer payload) {
+        if (!(reader instanceof ProtoPayloads other)
+                || !other.name().equals(name())
+                || other.message.equals(message)
+                || JsonForm.of(message) != JsonForm.OBJECT) return toJson(payload, JsonStyle.PLAIN);
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(JsonInput.bytes(payload));
+        return PayloadTrees.withRoom(
+                bytes.size(),
+                context.limits(),
+                () -> JsonOutput.write(context.limits(), out -> new ProtoToJson(context, out, JsonStyle.PLAIN)
+                        .writeFor(other.message, message, bytes)));
+    }
+
     @Override
     public byte[] fromJson(byte[] json, JsonStyle style) {
         byte[] payload = PayloadTrees.withRoom(json.length, context.limits(), () -> new ProtoFromJson(context)

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Writes a payload as JSON, with the fields that have their default value. The library's printer has no plain style, and no limit
@@ -46,6 +47,27 @@ final class ProtoToJson {
 
     void write(Descriptor type, ByteString payload) throws IOException {
         message(parse(type, payload, 0), 0);
+    }
+
+    /** The reader's fields, and then the writer's whose number and name the reader lacks. If a number has changed its wire type, only the writer's. */
+    void writeFor(Descriptor reader, Descriptor writer, ByteString payload) throws IOException {
+        Predicate<FieldDescriptor> isResolved = field -> {
+            FieldDescriptor written = writer.findFieldByNumber(field.getNumber());
+            return written == null
+                    || written.getLiteType().getWireType()
+                            == field.getLiteType().getWireType();
+        };
+        Message written = parse(writer, payload, 0);
+        boolean fits = reader.getFields().stream().allMatch(isResolved);
+        out.writeStartObject();
+        if (fits) fields(parse(reader, payload, 0), 0);
+        fields(
+                written,
+                0,
+                field -> !fits
+                        || (reader.findFieldByNumber(field.getNumber()) == null
+                                && reader.findFieldByName(field.getName()) == null));
+        out.writeEndObject();
     }
 
     private Message parse(Descriptor type, ByteString payload, int depth) throws IOException {
@@ -78,8 +100,12 @@ final class ProtoToJson {
     }
 
     private void fields(Message message, int depth) throws IOException {
+        fields(message, depth, field -> true);
+    }
+
+    private void fields(Message message, int depth, Predicate<FieldDescriptor> wanted) throws IOException {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            if (field.hasPresence() && !message.hasField(field)) continue;
+            if (!wanted.test(field) || (field.hasPresence() && !message.hasField(field))) continue;
             out.writeFieldName(isPlain ? field.getName() : field.getJsonName());
             Object value = message.getField(field);
             if (field.isMapField()) map(field.getMessageType(), (List<?>) value, depth + 1);

@@ -55,6 +55,7 @@ record SchemaReads(SqlContext context, Rights rights) {
     private SchemaText text(ResolvedSchema schema) {
         return SchemaText.newBuilder()
                 .setType(schema.type().name())
+                .setId(schema.id())
                 .setText(schema.text())
                 .putAllReferences(schema.referencedTexts())
                 .setLimits(context.system()

@@ -6,6 +6,8 @@ import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.v1.Sql;
+import akkord.protocol.grpc.v1.SqlColumns;
+import akkord.protocol.grpc.v1.SqlDone;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.memory.NodeMemory;
@@ -25,6 +27,7 @@ import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -142,6 +145,8 @@ public final class SqlService {
     }
 
     private Source<SqlResponse, NotUsed> execute(CallerServices caller, SqlRequest request) {
+        Optional<TableStatement> table = TableStatement.parse(request.getStatement());
+        if (table.isPresent()) return declare(table.get(), request, caller);
         Optional<LiveStatement> live =
                 LiveStatement.parse(request.getStatement(), settings.live().lateness());
         if (live.isEmpty())
@@ -155,6 +160,22 @@ public final class SqlService {
         return run(subscriptions, caller, statement)
                 .filter(FromEngine::hasResponse)
                 .map(FromEngine::getResponse);
+    }
+
+    private Source<SqlResponse, NotUsed> declare(TableStatement table, SqlRequest request, CallerServices caller) {
+        List<SqlResponse> done = List.of(
+                SqlResponse.newBuilder()
+                        .setColumns(SqlColumns.getDefaultInstance())
+                        .build(),
+                SqlResponse.newBuilder()
+                        .setDone(SqlDone.newBuilder().setCommand(table.command()))
+                        .build());
+        if (request.getDescribeOnly()) return Source.from(done);
+        return Source.lazyCompletionStage(() -> CompletableFuture.completedFuture(table)
+                        .thenCompose(statement -> statement.execute(context, caller))
+                        .handle((result, failure) ->
+                                failure == null ? done : List.of(SqlErrors.response(SqlErrors.of(failure)))))
+                .mapConcat(responses -> responses);
     }
 
     private Source<FromEngine, NotUsed> run(EnginePool pool, CallerServices caller, RunStatement.Builder statement) {

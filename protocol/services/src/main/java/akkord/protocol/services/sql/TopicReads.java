@@ -7,6 +7,8 @@ import akka.stream.Attributes;
 import akka.stream.StreamDetachedException;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.SinkQueueWithCancel;
+import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.config.SqlTableSettings;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
@@ -157,7 +159,13 @@ final class TopicReads implements EngineCalls {
             TopicState.Builder state = TopicState.newBuilder().setName(name).setColumns(known);
             TopicSettings settings = context.configs().of(topic);
             if (settings.cleanupPolicy().compacts())
-                state.setCompactionLagMs(settings.compaction().minLagMillis());
+                state.setCompactionLagMs(settings.compaction().minLagMillis())
+                        .setDeleteRetentionMs(settings.compaction().deleteRetentionMillis());
+            SchemaValidation validation = SchemaValidation.of(topic.config());
+            state.setDeclaredColumns(topic.config().getOrDefault(SqlTableSettings.COLUMNS, ""))
+                    .setKeyColumn(topic.config().getOrDefault(SqlTableSettings.KEY, ""))
+                    .setRequiresJsonSchema(
+                            validation != null && validation.values().level() == SchemaValidation.Level.JSON);
             for (TopicPartition partition : partitions) {
                 TopicCalls.Bounds span = Objects.requireNonNull(bounds.get(partition));
                 state.addPartitions(OffsetSpan.newBuilder()

@@ -8,7 +8,6 @@ import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.SqlRows;
 import akkord.protocol.services.access.CallerServices;
-import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.sql.process.SqlErrors;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -58,7 +57,7 @@ public final class NamedQueries {
     /** For any statement but {@link LiveStatement.Subscribe}. */
     public Source<SqlResponse, NotUsed> execute(LiveStatement statement, SqlRequest request, CallerServices caller) {
         return Source.lazyCompletionStage(() -> blocking(() -> responses(statement, request, caller))
-                        .exceptionally(failure -> List.of(SqlErrors.response(sqlFailure(failure)))))
+                        .exceptionally(failure -> List.of(SqlErrors.response(SqlErrors.of(failure)))))
                 .mapConcat(responses -> responses);
     }
 
@@ -160,18 +159,5 @@ public final class NamedQueries {
                     "the node is stopping, or too many statements about live queries wait (akkord.sql.waiting-max)"));
         }
         return result;
-    }
-
-    private static SqlFailure sqlFailure(Throwable failure) {
-        if (failure instanceof SqlFailure known) return known;
-        CallFailure call = CallFailure.of(failure);
-        SqlState state =
-                switch (call.code()) {
-                    case PERMISSION_DENIED -> SqlState.INSUFFICIENT_PRIVILEGE;
-                    case UNAUTHENTICATED -> SqlState.INVALID_AUTHORIZATION_SPECIFICATION;
-                    case INVALID_ARGUMENT -> SqlState.INVALID_PARAMETER_VALUE;
-                    default -> SqlState.SYSTEM_ERROR;
-                };
-        return new SqlFailure(state, call.getMessage());
     }
 }

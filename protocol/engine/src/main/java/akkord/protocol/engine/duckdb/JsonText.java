@@ -1,0 +1,77 @@
+package akkord.protocol.engine.duckdb;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Takes parts out of JSON as they are written. DuckDB's own functions would round each number to a double. */
+final class JsonText {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .build();
+
+    private JsonText() {}
+
+    /** @param step {@code .} and a field's name, or {@code #} and an index, which counts from the end if it is negative */
+    static @Nullable String member(String json, String step) {
+        try (JsonParser parser = JSON.createParser(json)) {
+            JsonToken first = parser.nextToken();
+            if (step.startsWith("#")) {
+                if (first != JsonToken.START_ARRAY) return null;
+                List<String> elements = elements(parser, json);
+                long index = Long.parseLong(step.substring(1));
+                if (index < 0) index += elements.size();
+                return index >= 0 && index < elements.size() ? elements.get((int) index) : null;
+            }
+            if (first != JsonToken.START_OBJECT) return null;
+            String wanted = step.substring(1);
+            String found = null;
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                if (name.equals(wanted)) found = raw(parser, json);
+                else parser.skipChildren();
+            }
+            return found;
+        } catch (IOException malformed) {
+            throw new IllegalArgumentException("malformed JSON", malformed);
+        }
+    }
+
+    /** An array of strings, each of which is an element's JSON. */
+    static String elements(String json) {
+        try (JsonParser parser = JSON.createParser(json)) {
+            if (parser.nextToken() != JsonToken.START_ARRAY)
+                throw new IllegalArgumentException("cannot take the elements of JSON that is not an array");
+            ArrayNode texts = Trees.object().arrayNode();
+            elements(parser, json).forEach(texts::add);
+            return Trees.write(texts);
+        } catch (IOException malformed) {
+            throw new IllegalArgumentException("malformed JSON", malformed);
+        }
+    }
+
+    /** A string without its quotes and escapes, null for JSON's null, and any other value unchanged. */
+    static @Nullable String unquoted(String json) {
+        return json.equals("null")
+                ? null
+                : json.startsWith("\"") ? Trees.read(json).asText() : json;
+    }
+
+    private static List<String> elements(JsonParser parser, String json) throws IOException {
+        List<String> elements = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) elements.add(raw(parser, json));
+        return elements;
+    }
+
+    private static String raw(JsonParser value, String json) throws IOException {
+        if (!value.currentToken().isStructStart() && !value.hasToken(JsonToken.VALUE_STRING)) return value.getText();
+        int start = (int) value.currentTokenLocation().getCharOffset();
+        value.skipChildren().finishToken();
+        return json.substring(start, (int) value.currentLocation().getCharOffset());
+    }
+}

@@ -1,0 +1,225 @@
+package akkord.protocol.engine.plan;
+
+import akkord.protocol.engine.dialect.TreeDialect;
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.topic.RecordColumn;
+import akkord.protocol.engine.topic.TopicTable;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Follows each column reference through subqueries to its topic's field, for two things that DuckDB cannot know: which of several
+ * fields that differ only in case is meant, and which values are JSON numbers, whose arithmetic must not depend on their column's type.
+ */
+public final class ColumnNames {
+    /** The functions whose result is a JSON number if an argument is one. */
+    private static final Set<String> ARITHMETIC = Set.of(
+            "+",
+            "-",
+            "*",
+            "/",
+            "//",
+            "%",
+            "abs",
+            "mod",
+            "min",
+            "max",
+            "sum",
+            "greatest",
+            "least",
+            "nullif",
+            "round",
+            "floor",
+            "ceil",
+            "ceiling",
+            "trunc",
+            "sign",
+            "lag",
+            "lead",
+            "first",
+            "last",
+            "first_value",
+            "last_value",
+            "nth_value",
+            "any_value",
+            "mode",
+            "arg_min",
+            "arg_max",
+            "min_by",
+            "max_by",
+            "quantile_disc");
+
+    /** @param column the name by which DuckDB knows it */
+    private record Column(String table, String name, String column, boolean isJsonNumber) {}
+
+    private final DuckSession duck;
+    private final Map<JsonNode, TopicTable> topics;
+    private final Set<JsonNode> jsonNumbers = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
+
+    private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics) {
+        this.duck = duck;
+        this.topics = topics;
+    }
+
+    /** Rewrites the query. @param topics by the identity of their {@link TableReference#node}, which is not yet replaced */
+    public static void resolve(DuckSession duck, ObjectNode query, Map<JsonNode, TopicTable> topics) {
+        if (!topics.isEmpty()) new ColumnNames(duck, topics).query(query, List.of(), Map.of());
+    }
+
+    /** Returns the result's columns. @param outer the columns of the enclosing queries, nearest first */
+    private List<Column> query(JsonNode query, List<List<Column>> outer, Map<String, List<Column>> outerCtes) {
+        Map<String, List<Column>> ctes = new HashMap<>(outerCtes);
+        for (JsonNode cte : query.path("cte_map").path("map"))
+            ctes.put(
+                    cte.path("key").asText().toLowerCase(Locale.ROOT),
+                    renamed(query(cte.at("/value/query/node"), outer, ctes), "", cte.at("/value/aliases")));
+        if (!query.has("select_list")) return union(query, outer, ctes);
+        List<Column> from = from(query.path("from_table"), outer, ctes);
+        List<Column> result = new ArrayList<>();
+        List<List<Column>> scopes = within(from, within(result, outer));
+        for (JsonNode item : query.path("select_list")) {
+            String alias = item.path("alias").asText();
+            Optional<Column> source = find(item, scopes);
+            expression(item, scopes, ctes);
+            String table = item.path("relation_name").asText();
+            if (Trees.is(item, "STAR"))
+                from.stream()
+                        .filter(column -> table.isEmpty() || table.equalsIgnoreCase(column.table()))
+                        .forEach(result::add);
+            else
+                result.add(
+                        alias.isEmpty() && source.isPresent()
+                                ? source.get()
+                                : new Column("", alias, alias, jsonNumbers.contains(item)));
+        }
+        for (var clause : query.properties())
+            if (!Set.of("cte_map", "from_table", "select_list").contains(clause.getKey()))
+                expression(
+                        clause.getValue(), clause.getKey().equals("modifiers") ? within(result, scopes) : scopes, ctes);
+        return result;
+    }
+
+    private List<Column> union(JsonNode query, List<List<Column>> outer, Map<String, List<Column>> ctes) {
+        List<Column> result = new ArrayList<>();
+        for (JsonNode branch : Trees.branches(query)) {
+            List<Column> columns = query(branch, outer, ctes);
+            if (result.isEmpty()) result.addAll(columns);
+            for (int i = 0; i < Math.min(columns.size(), result.size()); i++)
+                if (columns.get(i).isJsonNumber())
+                    result.set(
+                            i,
+                            new Column("", result.get(i).name(), result.get(i).column(), true));
+        }
+        return result;
+    }
+
+    private List<Column> from(JsonNode table, List<List<Column>> outer, Map<String, List<Column>> ctes) {
+        List<Column> columns = new ArrayList<>();
+        if (Trees.type(table).equals("JOIN")) {
+            columns.addAll(from(table.path("left"), outer, ctes));
+            columns.addAll(from(table.path("right"), within(List.copyOf(columns), outer), ctes));
+            expression(table.path("condition"), within(columns, outer), ctes);
+            return columns;
+        }
+        String alias = table.path("alias").asText();
+        String name = table.path("table_name").asText();
+        TopicTable topic = topics.get(table);
+        if (topic != null) {
+            name = topic.topic().substring(topic.topic().lastIndexOf('.') + 1);
+            for (RecordColumn column : RecordColumn.values())
+                columns.add(new Column("", column.columnName(), column.columnName(), false));
+            int at = 0;
+            for (TopicTable.Field field : topic.fields())
+                columns.add(
+                        at++,
+                        new Column(
+                                "",
+                                RecordColumn.isNamed(field.name()) ? field.column() : field.name(),
+                                field.column(),
+                                field.isJsonNumber()));
+        } else if (table.has("subquery")) columns = query(table.at("/subquery/node"), outer, ctes);
+        else columns = ctes.getOrDefault(name.toLowerCase(Locale.ROOT), List.of());
+        columns = renamed(columns, alias.isEmpty() ? name : alias, table.path("column_name_alias"));
+        int argument = 0;
+        // A window's first argument is its topic.
+        for (JsonNode child : table.at("/function/children"))
+            if (topic == null || argument++ > 0) expression(child, within(columns, outer), ctes);
+        return columns;
+    }
+
+    private void expression(JsonNode node, List<List<Column>> scopes, Map<String, List<Column>> ctes) {
+        if (Trees.isQuery(node)) {
+            if (query(node, scopes, ctes).stream().anyMatch(Column::isJsonNumber)) jsonNumbers.add(node);
+            return;
+        }
+        for (JsonNode child : node) expression(child, scopes, ctes);
+        if (!(node instanceof ObjectNode expression) || !node.has("class")) return;
+        Optional<Column> column = find(node, scopes);
+        if (column.isPresent() && !column.get().column().equalsIgnoreCase(Trees.columnName(node)))
+            expression
+                    .withArrayProperty("column_names")
+                    .set(Trees.columnPath(node).size() - 1, column.get().column());
+        if (column.map(Column::isJsonNumber).orElse(false)
+                || operands(node).stream().anyMatch(jsonNumbers::contains)) jsonNumbers.add(node);
+        if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node)))
+            TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
+        if (Trees.functionName(node).equals(TreeDialect.TEXT) && jsonNumbers.contains(node.at("/children/0")))
+            expression.put("function_name", "pg_json_number_text");
+    }
+
+    /** The parts from which an expression takes its type. */
+    private static List<JsonNode> operands(JsonNode node) {
+        List<JsonNode> operands = new ArrayList<>(List.of(node.path("else_expr")));
+        node.path("case_checks").forEach(check -> operands.add(check.path("then_expr")));
+        if (node.path("subquery_type").asText().equals("SCALAR")) operands.add(node.at("/subquery/node"));
+        if (ARITHMETIC.contains(
+                        Trees.functionName(node).replaceFirst("^" + TreeDialect.REPLACEMENT + "(.*)_\\d$", "$1"))
+                || Trees.type(node).equals("OPERATOR_COALESCE"))
+            node.path("children").forEach(operands::add);
+        return operands;
+    }
+
+    /** A field's exact name comes first, and then a column's name in any case. */
+    private static Optional<Column> find(JsonNode reference, List<List<Column>> scopes) {
+        List<String> path = Trees.columnPath(reference);
+        if (path.isEmpty() || path.size() > 2) return Optional.empty();
+        String name = path.get(path.size() - 1);
+        for (List<Column> scope : scopes) {
+            List<Column> visible = scope.stream()
+                    .filter(column -> path.size() == 1 || column.table().equalsIgnoreCase(path.get(0)))
+                    .toList();
+            Optional<Column> found = visible.stream()
+                    .filter(column -> column.name().equals(name))
+                    .findFirst()
+                    .or(() -> visible.stream()
+                            .filter(column -> column.column().equalsIgnoreCase(name))
+                            .findFirst());
+            if (found.isPresent()) return found;
+        }
+        return Optional.empty();
+    }
+
+    private static List<Column> renamed(List<Column> columns, String table, JsonNode aliases) {
+        List<Column> renamed = new ArrayList<>();
+        for (Column column : columns) {
+            JsonNode alias = aliases.path(renamed.size());
+            renamed.add(new Column(
+                    table, alias.asText(column.name()), alias.asText(column.column()), column.isJsonNumber()));
+        }
+        return renamed;
+    }
+
+    private static List<List<Column>> within(List<Column> nearest, List<List<Column>> outer) {
+        return Stream.concat(Stream.of(nearest), outer.stream()).toList();
+    }
+}
