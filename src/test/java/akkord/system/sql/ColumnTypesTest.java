@@ -1,5 +1,6 @@
 package akkord.system.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.client.ProducerRecord;
