@@ -366,7 +366,7 @@
     <profile>
       <id>soak</id>
       <properties>
-        <test>FiveNodesTest,CutLinkTest,FaultsInTurnTest#aLeaderThatWakesUpAfterALongSleepHasNothingMoreToSay,*SimulationTest,BitRotTest,MovedReplicasTest,ReplicatedTransactionsTest</test>
+        <test>FiveNodesTest,CutLinkTest,FaultsInTurnTest#aLeaderThatWakesUpAfterALongSleepHasNothingMoreToSay,*SimulationTest,BitRotTest,MovedReplicasTest,ReplicatedTransactionsTest,LikePostgresTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <test.tags.out/>
         <test.heap>3g</test.heap>
@@ -379,6 +379,7 @@
             <configuration>
               <systemPropertyVariables>
                 <akkord.faults.seconds>1800</akkord.faults.seconds>
+                <akkord.sql.questions>3000</akkord.sql.questions>
                 <akkord.simulation.seeds>20000</akkord.simulation.seeds>
                 <akkord.groups.seeds>4000</akkord.groups.seeds>
                 <akkord.consumers.seeds>250</akkord.consumers.seeds>

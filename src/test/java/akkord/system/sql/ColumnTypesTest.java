@@ -133,6 +133,13 @@ class ColumnTypesTest {
     }
 
     @Test
+    void aTextWithAFractionIsNoInteger() throws Exception {
+        assertThat(Rows.error(sql, "SELECT '1.5'::int").getSQLState()).isEqualTo("22P02");
+        assertThat(Rows.of(sql, "SELECT n::int, '2'::int, 1.5::int FROM (SELECT NULL AS n)"))
+                .containsExactly("null|2|2");
+    }
+
+    @Test
     void severalKeysAreLookedUp() throws Exception {
         node.create("keyed", 2);
         node.write(IntStream.range(0, 9)

@@ -231,7 +231,7 @@ class TopicTablesTest {
                     .withKey("a" + i)
                     .withPartition(0)));
         node.write(List.of(rate));
-        assertThat(Rows.of(sql, "SELECT count(*) FROM rates")).containsExactly("7");
+        assertThat(Rows.of(sql, "SELECT count(_key) FROM rates")).containsExactly("7");
         node.limit("slow", "consumer_byte_rate", 100.0);
 
         try (Connection slow = node.connect("ApplicationName=slow&assumeMinServerVersion=15")) {

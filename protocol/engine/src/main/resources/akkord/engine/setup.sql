@@ -13,11 +13,13 @@ CREATE MACRO pg_addend(value SMALLINT) AS value, (value INTEGER) AS value, (valu
 CREATE MACRO pg_numeric(value) AS value * CAST(1 AS DECIMAL(1, 0));
 CREATE MACRO pg_int4(value) AS CAST(value AS INTEGER);
 CREATE MACRO pg_float8(part) AS CAST(part AS DOUBLE);
+CREATE MACRO pg_milliseconds(microseconds) AS CAST(microseconds AS DOUBLE) / 1000;
 CREATE MACRO pg_seconds(microseconds) AS CAST(microseconds AS DOUBLE) / 1000000;
 
 -- A macro's overloads cannot be chosen by an aggregate, so these ask for the type. DuckDB drops the other branches when it plans.
 CREATE MACRO pg_text(value) AS CASE WHEN typeof(value) IN ('DOUBLE', 'FLOAT')
-    THEN replace(replace(regexp_replace(CAST(value AS VARCHAR), '\.0$', ''), 'inf', 'Infinity'), 'nan', 'NaN') ELSE CAST(value AS VARCHAR) END;
+    THEN replace(replace(regexp_replace(CAST(value AS VARCHAR), '\.0$', ''), 'inf', 'Infinity'), 'nan', 'NaN')
+    WHEN typeof(value) = 'INTERVAL' THEN replace(CAST(value AS VARCHAR), 'month', 'mon') ELSE CAST(value AS VARCHAR) END;
 CREATE MACRO pg_json_number_text(value) AS regexp_replace(CAST(value AS VARCHAR), '\.0*$|(\.\d*[1-9])0+$', '\1');
 CREATE MACRO pg_count_rounded(value, counter) AS
     CASE WHEN regexp_matches(CAST(value AS VARCHAR), '\.\d{12}0*[1-9]|[eE]-(1[3-9]|[2-9]\d|\d{3})')
@@ -36,9 +38,41 @@ CREATE MACRO pg_json_each(document) AS TABLE SELECT * REPLACE (
     coalesce(pg_json_member(document, key), pg_json_member(document, TRY_CAST(key AS BIGINT)), value) AS value) FROM json_each(document);
 CREATE MACRO div(dividend, divisor) AS CAST(trunc(dividend / divisor) AS HUGEINT);
 
+-- Each postgres_NAME_N replaces the calls of NAME with N arguments, which DuckDB would answer otherwise than PostgreSQL.
+CREATE MACRO pg_substring(text, start, count) AS CASE WHEN count < 0 THEN error('negative substring length not allowed')
+    WHEN start + count IS NOT NULL THEN substring(text, greatest(start, 1), greatest(0, count + least(CAST(start AS BIGINT) - 1, 0))) END;
+CREATE MACRO postgres_substring_3(text, start, count) AS pg_substring(text, start, count);
+CREATE MACRO postgres_substr_3(text, start, count) AS pg_substring(text, start, count);
+CREATE MACRO postgres_substr_2(text, start) AS substring(text, CASE WHEN start < 1 THEN 1 ELSE start END);
+CREATE MACRO postgres_substring_2(text, start) AS CASE WHEN typeof(start) = 'VARCHAR'
+    THEN error('substring with a pattern is not supported: use regexp_extract') ELSE postgres_substr_2(text, TRY_CAST(start AS BIGINT)) END;
+CREATE MACRO postgres_overlay_4(text, other, start, count) AS
+    pg_substring(text, 1, start - 1) || other || postgres_substr_2(text, start + count);
+CREATE MACRO postgres_overlay_3(text, other, start) AS postgres_overlay_4(text, other, start, length(other));
+CREATE MACRO postgres_split_part_3(text, delimiter, part) AS CASE WHEN part = 0 THEN error('field position must not be zero')
+    WHEN delimiter = '' THEN left(text, CASE WHEN abs(part) = 1 THEN length(text) WHEN part <> 0 THEN 0 END) ELSE split_part(text, delimiter, part) END;
+CREATE MACRO postgres_string_to_array_2(text, delimiter) AS CASE WHEN text = '' THEN []
+    WHEN delimiter = '' AND text IS NOT NULL THEN [text] ELSE string_split(text, coalesce(delimiter, '')) END;
+CREATE MACRO postgres_regexp_matches_2(text, pattern) AS regexp_matches(text, pattern, 's');
+CREATE MACRO postgres_regexp_matches_3(text, pattern, flags) AS regexp_matches(text, pattern, 's' || flags);
+CREATE MACRO postgres_regexp_split_to_array_2(text, pattern) AS CASE WHEN pattern IS NOT NULL THEN regexp_split_to_array(text, pattern) END;
+CREATE MACRO postgres_regexp_replace_3(text, pattern, other) AS regexp_replace(text, pattern, replace(other, '\&', '\0'), 's');
+CREATE MACRO postgres_to_hex_1(number) AS lower(CASE WHEN typeof(number) = 'INTEGER' THEN right(to_hex(number), 8) ELSE to_hex(number) END);
+CREATE MACRO postgres_array_length_2(list, dimension) AS CASE WHEN dimension = 1 THEN CAST(nullif(len(list), 0) AS INTEGER) END;
+CREATE MACRO postgres_json_array_length_1(list) AS CAST(len(pg_json_elements(list)) AS INTEGER);
+CREATE MACRO postgres_jsonb_array_length_1(list) AS postgres_json_array_length_1(list);
+CREATE MACRO postgres_json_extract_path_2(document, a) AS
+    coalesce(pg_json_member(document, a), pg_json_member(document, TRY_CAST(a AS BIGINT)));
+CREATE MACRO postgres_json_extract_path_text_2(document, a) AS akkord_json_text(postgres_json_extract_path_2(document, a), '');
+CREATE MACRO pg_subscript(index) AS CASE WHEN typeof(index) LIKE '%INT%' AND CAST(index AS VARCHAR) LIKE '-%' THEN NULL ELSE index END;
+-- The inner cast fails for a text with a fraction, which DuckDB would round. Unlike error(), it is allowed inside try().
+CREATE MACRO pg_whole(value) AS CASE WHEN CAST(CASE WHEN typeof(value) = 'VARCHAR' AND regexp_matches(CAST(value AS VARCHAR), '\.\d*[1-9]')
+    THEN CAST(value AS VARCHAR) || ' (not a whole number)' END AS BIGINT) IS NULL THEN value END;
+
 -- Functions of PostgreSQL that DuckDB lacks or names otherwise.
 CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, characters);
-CREATE MACRO date_bin(stride, source, origin) AS time_bucket(CAST(stride AS INTERVAL), source, CAST(origin AS TIMESTAMPTZ));
+CREATE MACRO date_bin(stride, source, origin) AS time_bucket(CAST(stride AS INTERVAL), source,
+    cast_to_type(origin, source + INTERVAL 0 SECOND));
 CREATE MACRO jsonb_array_length(list) AS CAST(json_array_length(list) AS INTEGER);
 CREATE MACRO json_typeof(value) AS CASE json_type(value)
     WHEN 'VARCHAR' THEN 'string' WHEN 'BIGINT' THEN 'number' WHEN 'UBIGINT' THEN 'number' WHEN 'DOUBLE' THEN 'number'
@@ -52,7 +86,7 @@ CREATE MACRO quote_ident(name) AS
 CREATE MACRO current_database() AS 'akkord';
 CREATE MACRO current_catalog() AS 'akkord';
 CREATE MACRO current_schema() AS 'public';
-CREATE MACRO current_schemas(implicit) AS CASE WHEN implicit THEN ['pg_catalog', 'public'] ELSE ['public'] END;
+CREATE MACRO current_schemas(implicit) AS CASE WHEN implicit THEN ['pg_catalog', 'public'] WHEN NOT implicit THEN ['public'] END;
 CREATE MACRO current_setting(name) AS CASE lower(name)
     WHEN 'server_version' THEN '15.0' WHEN 'server_version_num' THEN '150000' WHEN 'server_encoding' THEN 'UTF8'
     WHEN 'client_encoding' THEN 'UTF8' WHEN 'standard_conforming_strings' THEN 'on' WHEN 'search_path' THEN 'public'

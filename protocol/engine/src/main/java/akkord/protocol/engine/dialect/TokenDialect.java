@@ -31,6 +31,9 @@ public final class TokenDialect {
     /** Stands in for {@code ->}, which binds less tightly than AND in DuckDB. It binds like {@code ->>}. */
     static final String JSON_ARROW = ">>=";
 
+    /** With a length at its end, it stands in for {@code varchar(n)}, whose length DuckDB would drop. */
+    static final String LIMITED_TEXT = "akkord_varchar_";
+
     private static final int PARAMETERS_MAX = 65_535;
     private static final int DECIMAL_DIGITS_MAX = 38;
 
@@ -88,7 +91,8 @@ public final class TokenDialect {
         boolean isType = expectsType;
         expectsType = false;
         if (isType && type()) return;
-        if (qualifiedOperator() || defaultCollation() || objectCast() || anyOfLiteral() || jsonPath()) return;
+        if (qualifiedOperator() || defaultCollation() || objectCast() || anyOfLiteral() || jsonPath() || similarTo())
+            return;
         Token token = in.next();
         switch (token.kind()) {
             case WORD -> out.append(isOnlyReservedInDuckDb(token) ? Lexer.quoteName(token.name()) : token.name());
@@ -109,7 +113,43 @@ public final class TokenDialect {
                 || (word.is("at") && !in.peek(0).is("time"));
     }
 
+    /** DuckDB would take the pattern for a regular expression. */
+    private boolean similarTo() {
+        if (!in.accept("similar", "to")) return false;
+        Optional<String> pattern = request.getDescribeOnly() && in.peek(0).kind() == Kind.PARAMETER
+                ? Optional.of("")
+                : untypedText(in.peek(0));
+        if (pattern.isEmpty() || in.peek(1).isAny("escape", "||", "::"))
+            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "SIMILAR TO takes a constant pattern, without ESCAPE");
+        String regex = java.util.regex.Pattern.compile("(?s)\\\\.|\\[[^]]*]|[%_.^$]")
+                .matcher(pattern.get())
+                .replaceAll(part -> java.util.regex.Matcher.quoteReplacement(
+                        switch (part.group()) {
+                            case "%" -> ".*";
+                            case "_" -> ".";
+                            case ".", "^", "$" -> "\\" + part.group();
+                            default -> part.group();
+                        }));
+        Token token = in.next();
+        out.append("similar to ")
+                .append(
+                        request.getDescribeOnly() && token.kind() == Kind.PARAMETER
+                                ? parameter(token)
+                                : Lexer.quoteString("(?s)" + regex));
+        return true;
+    }
+
     private boolean type() {
+        int length = in.peek(1).is("varying") ? 3 : 2;
+        if (in.peek(0).isAny("varchar", "char", "character")
+                && in.peek(length - 1).is("(")
+                && in.peek(length).text().matches("\\d{1,9}")
+                && in.peek(length + 1).is(")")
+                && !in.peek(length + 2).is("[")) {
+            out.append(LIMITED_TEXT).append(in.peek(length).text()).append(' ');
+            in.take(length + 2);
+            return true;
+        }
         Token name = in.peek(0);
         boolean isChar = name.kind() == Kind.QUOTED_NAME && name.text().equals("char");
         String other = isChar ? "varchar" : TYPES.get(name.name());

@@ -4,6 +4,8 @@ import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.ResultType;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.sql.Lexer;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -139,6 +141,8 @@ public final class TreeDialect {
     private void translateExpression(ObjectNode expression) {
         if (Trees.is(expression, "COLUMN_REF")) translateColumn(expression);
         if (Trees.is(expression, "CAST")) translateCast(expression);
+        if (Trees.type(expression).equals("ARRAY_EXTRACT") && !isText(expression.at("/children/1")))
+            wrap((ObjectNode) expression.at("/children/1"), "pg_subscript");
         String function = Trees.functionName(expression);
         String replacement =
                 REPLACEMENT + function + "_" + expression.path("children").size();
@@ -149,6 +153,7 @@ public final class TreeDialect {
             case "~~", "!~~", "~~*", "!~~*" -> escapeLike(expression);
             case "concat", "concat_ws" -> expression.path("children").forEach(part -> asText((ObjectNode) part));
             case "||" -> concatenate(expression);
+            case "format" -> checkFormat(expression);
             case "sum" -> typeSum(expression);
             // DuckDB's are bigints, whose sum is numeric and would be divided with a fraction.
             case "length", "char_length", "character_length", "octet_length", "position", "strpos" ->
@@ -194,6 +199,13 @@ public final class TreeDialect {
         like.withArrayProperty("children").add(duck.parseExpression("'\\'"));
     }
 
+    /** DuckDB's format takes braces, and would return PostgreSQL's placeholders unchanged. */
+    private static void checkFormat(ObjectNode call) {
+        if (!Trees.literal(call.at("/children/0")).orElse("").contains("{"))
+            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "format does not take PostgreSQL's placeholders")
+                    .withHint("Use concat or printf.");
+    }
+
     /** Beside a string, the other operand is no array. */
     private void concatenate(ObjectNode operator) {
         if (!isText(operator.at("/children/0")) && !isText(operator.at("/children/1"))) return;
@@ -216,6 +228,20 @@ public final class TreeDialect {
     private void translateCast(ObjectNode cast) {
         ObjectNode value = (ObjectNode) cast.path("child");
         if (cast.at("/cast_type/id").asText().equals("VARCHAR")) asText(value);
+        if (!cast.path("try_cast").asBoolean()
+                && Set.of("SMALLINT", "INTEGER", "BIGINT")
+                        .contains(cast.at("/cast_type/id").asText())
+                && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
+            wrap(value, "pg_whole");
+        String type = cast.at("/cast_type/type_info/expr/type_name").asText();
+        if (type.matches(TokenDialect.LIMITED_TEXT + "\\d+")) {
+            asText(value);
+            ObjectNode cut = duck.parseExpression(
+                    "\"left\"(CAST(1 AS VARCHAR), " + type.substring(TokenDialect.LIMITED_TEXT.length()) + ")");
+            ((ObjectNode) cut.at("/children/0")).set("child", value);
+            Trees.replace(cast, cut);
+            return;
+        }
         if (cast.at("/cast_type/type_info/scale").asInt() != ResultType.BARE_NUMERIC_SCALE
                 || Trees.is(value, "PARAMETER")) return;
         String literal = Trees.literal(value).orElse("");
@@ -251,6 +277,11 @@ public final class TreeDialect {
 
     /** PostgreSQL's parts of a time are not integers, and its seconds have a fraction. */
     private void typeDatePart(ObjectNode call) {
+        if (Trees.literal(call.at("/children/0")).orElse("").matches("(?i)ms|msecs?|milliseconds?")) {
+            call.withArrayProperty("children").set(0, duck.parseExpression("'microsecond'"));
+            wrap(call, "pg_milliseconds");
+            return;
+        }
         boolean isSeconds =
                 Trees.literal(call.path("children").path(0)).orElse("").matches("(?i)s|secs?|seconds?");
         if (isSeconds) call.withArrayProperty("children").set(0, duck.parseExpression("'microsecond'"));

@@ -81,7 +81,10 @@ public record ResultType(SqlType element, boolean isArray, boolean trimsZeros) {
             case BOOL -> cast.substring(0, 1);
             case FLOAT4, FLOAT8 -> floatText(cast);
             case NUMERIC -> trimsZeros || cast.startsWith(".") || cast.startsWith("-.") ? decimalText(cast) : cast;
-            case INTERVAL -> cast.replace("month", "mon");
+            case INTERVAL ->
+                cast.replace("month", "mon")
+                        .replaceAll("(-1 (?:year|mon|day))\\b", "$1s")
+                        .replaceAll("(-\\d+ [a-z]+ )(\\d)", "$1+$2");
             default -> cast;
         };
     }
