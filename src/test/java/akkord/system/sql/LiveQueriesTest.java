@@ -7,6 +7,8 @@ import akkord.client.ProducerRecord;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.sharding.client.Methods;
 import akkord.system.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -216,7 +219,7 @@ class LiveQueriesTest {
                 "CREATE LIVE QUERY stock_changes AS SELECT count(*) FROM tumble(stock, _timestamp, interval '%s') GROUP BY window_end";
 
         assertThat(Rows.error(sql, create.formatted("1 hour")).getHint())
-                .contains("min.compaction.lag.ms to at least 3902000");
+                .contains("min.compaction.lag.ms to at least 3910000");
         Rows.run(sql, create.formatted("1 minute"));
         Rows.run(sql, "DROP LIVE QUERY stock_changes");
     }
@@ -266,5 +269,109 @@ class LiveQueriesTest {
                 .toList();
         assertThat(named).hasSize(1);
         named.get(0).destroyForcibly();
+    }
+
+    @Test
+    void badRecordsAreSkippedResultsKeepTimesAndDeletesAndTheTextCanBeAltered() throws Exception {
+        node.create("stamps", 1);
+        node.write(List.of(
+                keyed("stamps", "a", "{'at':'2026-03-01','v':9}").withTimestamp(Instant.ofEpochSecond(60)),
+                keyed("stamps", "b", "{'at':'','v':1}"),
+                keyed("stamps", "c", "{'at':'2026-03-01','v':1,'pad':'" + "x".repeat(600_000) + "'}"),
+                ProducerRecord.tombstone("stamps", "a")));
+        Rows.run(
+                sql,
+                "CREATE LIVE QUERY days WITH (errors = 'days_errors') AS WITH s AS (SELECT * FROM stamps) SELECT *, at::timestamptz AS day FROM s");
+        awaitRows("SELECT _key, v, _value IS NULL FROM days", "a|9|f", "c|1|f", "a|null|t");
+        assertThat(Rows.of(sql, "SELECT extract(epoch FROM _timestamp) FROM days LIMIT 1"))
+                .containsExactly("60");
+        awaitRows("SELECT _key, _headers->>'akkord-source' FROM days_errors", "b|stamps/0/1");
+        Rows.run(sql, "ALTER LIVE QUERY days AS SELECT -v AS v FROM stamps");
+        node.write(List.of(keyed("stamps", "d", "{'v':4}")));
+        awaitRows("SELECT _key, v FROM days WHERE _key > 'b'", "c|1", "d|-4");
+        assertThat(Rows.error(
+                                sql,
+                                "ALTER LIVE QUERY days AS SELECT count(*) FROM tumble(stamps, _timestamp, interval '1 s') GROUP BY window_end")
+                        .getHint())
+                .contains("start");
+        Rows.run(sql, "DROP LIVE QUERY days");
+    }
+
+    @Test
+    void aSessionTakesRecordsInsideItAndOnlyTheFailingRecordOrGroupIsLeftOut() throws Exception {
+        node.topic(
+                "stays",
+                "{'t':0,'k':1,'x':'1'}",
+                "{'t':10000,'k':1,'x':'1'}",
+                "{'t':10000,'k':2,'x':'0'}",
+                "{'t':10000,'k':1,'x':'one'}");
+        Rows.run(
+                sql,
+                "CREATE LIVE QUERY stay_sessions WITH (lateness = '2 s', idle = '1 hour') AS SELECT k, count(*), 6 / sum(x::int) AS share FROM session(stays, t, interval '30 minutes', k) GROUP BY window_end, k");
+        awaitStatus("stay_sessions", "|stay_sessions|0|0|0|1|");
+        write("stays", "{'t':5000,'k':1,'x':'1'}");
+        awaitStatus("stay_sessions", "|stay_sessions|0|0|0|1|");
+        write("stays", "{'t':9000000,'k':1,'x':'1'}");
+        awaitRows("SELECT k, count, share, extract(epoch FROM _timestamp) FROM stay_sessions", "1|3|2|1809.999");
+        awaitStatus("stay_sessions", "|stay_sessions|0|1|0|2|");
+        Rows.run(sql, "DROP LIVE QUERY stay_sessions");
+    }
+
+    @Test
+    void tablesStayCurrentThoughTheirProcessIsKilled() throws Exception {
+        node.create("jobs", 1);
+        node.write(List.of(
+                keyed("jobs", "1", "{'state':'new','cost':1}"), keyed("jobs", "2", "{'state':'done','cost':2}")));
+        node.topic("old_jobs", "{'state':'done','cost':10}");
+        Rows.run(sql, "CREATE LIVE QUERY job_states AS SELECT state, count(*) FROM latest.jobs GROUP BY state");
+        Rows.run(
+                sql,
+                "CREATE LIVE QUERY job_costs AS SELECT upper(state) AS state, sum(cost), count(DISTINCT cost) FROM (SELECT state, cost FROM jobs UNION ALL SELECT state, cost FROM old_jobs) GROUP BY 1 ORDER BY 2 DESC LIMIT 1");
+        awaitRows("SELECT state, count FROM job_states ORDER BY 1", "done|1", "new|1");
+        awaitRows("SELECT state, sum, count FROM job_costs", "DONE|12|2");
+        killNamedQueries();
+        node.write(List.of(
+                keyed("jobs", "1", "{'state':'new','cost':20.5}"), keyed("jobs", "1", "{'state':'done','cost':2}")));
+        awaitRows("SELECT state, count FROM job_states", "done|2");
+        awaitRows("SELECT state, sum, count FROM job_costs", "NEW|21.5|2");
+        assertThat(Rows.of(sql, "SELECT count FROM job_states WHERE state = 'done'"))
+                .containsExactly("2");
+        for (String name : List.of("job_states", "job_costs")) Rows.run(sql, "DROP LIVE QUERY " + name);
+        assertThat(Rows.of(sql, "SHOW TABLES")).noneMatch(topic -> topic.startsWith("job_costs-totals"));
+    }
+
+    @Test
+    void resultsAreWrittenInTheSchemaThatTheirTopicRequires(@TempDir Path folder) throws Exception {
+        Path schema = Files.writeString(
+                folder.resolve("s.avsc"),
+                "{'type':'record','name':'Fare','fields':[{'name':'fareId','type':'int'}]}".replace('\'', '"'));
+        node.process.run("schema", "register", "fares-value", schema.toString()).succeeded();
+        try (Admin admin = node.client.admin()) {
+            admin.createTopic("fares", 1, 0, Map.of("akkord.value.schema.validation", "content"));
+        }
+        node.topic("rides", "{'n':1}", "{}", "{'n':3}");
+        assertThat(Rows.error(sql, "CREATE LIVE QUERY fares AS SELECT n FROM rides")
+                        .getMessage())
+                .contains("no field");
+        Rows.run(sql, "CREATE LIVE QUERY fares AS SELECT n AS fareId FROM rides");
+        awaitRows("SELECT fareId FROM fares", "1", "3");
+        awaitStatus("fares", "|fares|0|2|0|1|");
+        Rows.run(sql, "DROP LIVE QUERY fares");
+    }
+
+    private static ProducerRecord keyed(String topic, String key, String value) {
+        return ProducerRecord.of(topic, value.replace('\'', '"')).withKey(key);
+    }
+
+    private void awaitRows(String query, String... rows) {
+        Eventually.holds(query, WITHIN, () -> {
+            List<String> found = Rows.of(sql, "SHOW LIVE QUERIES");
+            try {
+                if (Rows.of(sql, query).equals(List.of(rows))) return true;
+                throw new IllegalStateException(Rows.of(sql, query) + " " + found);
+            } catch (SQLException noColumnsYet) {
+                throw new IllegalStateException(found + node.process.logTail(), noColumnsYet);
+            }
+        });
     }
 }

@@ -24,6 +24,9 @@ public final class ResultRows {
     private final List<SqlColumn> columns = new ArrayList<>();
     private final List<ResultType> types = new ArrayList<>();
     private final int rowBytesMax;
+    private Consumer<SqlFailure> tooLarge = failure -> {
+        throw failure;
+    };
     private SqlRows.Builder batch = SqlRows.newBuilder();
     private long batchBytes;
     private long rows;
@@ -38,6 +41,11 @@ public final class ResultRows {
                     .setType(type.name())
                     .build());
         }
+    }
+
+    /** From now on a row that is too large is left out, instead of failing the query. */
+    public void skipLargeRows(Consumer<SqlFailure> report) {
+        tooLarge = report;
     }
 
     public List<SqlColumn> columns() {
@@ -73,11 +81,13 @@ public final class ResultRows {
                                     .build());
         }
         SqlRow row = builder.build();
-        if (row.getSerializedSize() > rowBytesMax)
-            throw new SqlFailure(
+        if (row.getSerializedSize() > rowBytesMax) {
+            tooLarge.accept(new SqlFailure(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "a row of the result has " + row.getSerializedSize() + " bytes, more than " + rowBytesMax
-                            + " (akkord.sql.row-size-max)");
+                            + " (akkord.sql.row-size-max)"));
+            return;
+        }
         batch.addRows(row);
         batchBytes += row.getSerializedSize() + (long) VALUE_BYTES * types.size();
         rows++;

@@ -62,7 +62,7 @@ final class BatchTable {
         problems = new Problems(topic.name());
         duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS " + select);
         batch = List.of();
-        if (problems.records() == 0) return problems;
+        if (problems.records() == 0 && !topic.survey().hasPlaceholderColumn()) return problems;
         for (PartitionRecords partition : records)
             partition.getRecordsList().forEach(record -> topic.survey().widen(partition.getPartition(), record));
         if (!topic.table().equals(table)) throw new ColumnsChanged();

@@ -14,7 +14,9 @@ import akkord.protocol.sql.SqlState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
@@ -31,6 +33,7 @@ final class Feed {
     private final String topicId;
     private final List<Long> positions;
     private List<OffsetSpan> ends = List.of();
+    private List<OffsetSpan> earlierEnds = List.of();
     private long deleted;
     private int turn;
 
@@ -59,8 +62,8 @@ final class Feed {
     }
 
     /** Waits briefly for new records. @param order partitions with a lower value are read first */
-    List<PartitionRecords> next(IntToLongFunction order) {
-        return fetch(partition -> Long.MAX_VALUE, order, BATCH_MILLIS);
+    List<PartitionRecords> next(IntToLongFunction order, int waitMillis) {
+        return fetch(partition -> Long.MAX_VALUE, order, waitMillis);
     }
 
     /** Reads no further than these offsets. The result may be empty before they are reached. */
@@ -86,6 +89,7 @@ final class Feed {
             throw new SqlFailure(
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                     "the topic \"" + topic + "\" was deleted and created anew");
+        earlierEnds = ends;
         ends = state.getPartitionsList();
         for (int partition = 0; partition < ends.size(); partition++) {
             if (partition == positions.size()) positions.add(0L);
@@ -106,6 +110,40 @@ final class Feed {
         return partition < ends.size()
                 && !ends.get(partition).getHasOpenTransaction()
                 && positions.get(partition) >= ends.get(partition).getBelow();
+    }
+
+    /** Whether the partition is read up to the end that it had at the {@link #refresh} before the last. */
+    boolean hasKeptUp(int partition) {
+        return partition < earlierEnds.size()
+                && positions.get(partition) >= earlierEnds.get(partition).getBelow();
+    }
+
+    /** The sum of the positions. */
+    long offsetsRead() {
+        return positions.stream().mapToLong(Long::longValue).sum();
+    }
+
+    void rewindToStart() {
+        for (int partition = 0; partition < ends.size(); partition++)
+            positions.set(partition, ends.get(partition).getFrom());
+    }
+
+    /** Returns when one of the feeds has a record, or after the time. Reads nothing; the next read reports what has failed. */
+    static void awaitRecords(SessionLink link, List<Feed> feeds, long millis) {
+        Map<String, PartitionFetch.Builder> partitions = new HashMap<>();
+        for (Feed feed : feeds)
+            for (int partition = 0; partition < feed.positions.size(); partition++)
+                partitions.merge(
+                        feed.topic + "/" + partition,
+                        feed.from(partition, Start.newBuilder().setOffset(feed.positions.get(partition))),
+                        (a, b) -> a.getStart().getOffset() < b.getStart().getOffset() ? a : b);
+        FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setMaxWaitMs((int) millis);
+        partitions.values().forEach(request::addPartitions);
+        try {
+            link.call(NodeCall.newBuilder().setFetch(request), FetchResponse.parser());
+        } catch (SqlFailure failure) {
+            link.pause(BATCH_MILLIS);
+        }
     }
 
     /** Moves each position back to the first record with this timestamp or a later one. */

@@ -8,60 +8,131 @@ import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The latest value of each key of a topic, in a temporary table that follows the topic. */
 final class LatestTable {
-
     private static final Set<String> ORDERING = Set.of("_partition", "_offset", "_timestamp", "_key", "__tombstone");
-
     /** DuckDB does not free deleted rows of a temporary table, so the table is copied after so many. */
     private static final long DELETED_MAX = 100_000;
+    /** Changes are applied at the end of the topic, or when there are so many. */
+    private static final long CHANGES_MAX = 4_000_000;
 
     private final DuckSession duck;
+    private final TopicSnapshot topic;
     private final String name;
+    private final String changes;
     private final Feed feed;
-    private final BatchTable changes;
-    private final String load;
-    private boolean isLoaded;
+    private final BatchTable batch;
+    private Optional<String> probe = Optional.empty();
+    private long unapplied;
     private long deleted;
+    private long caughtUpMillis = System.currentTimeMillis();
+    private boolean isLoaded;
 
     LatestTable(DuckSession duck, SessionLink link, TopicSnapshot topic, String name, Predicate<String> used) {
         this.duck = duck;
+        this.topic = topic;
         this.name = name;
-        TopicTable table = topic.table(ReadRange.ALL);
-        Predicate<String> columns = used.or(ORDERING::contains);
+        changes = name + "_changes";
         feed = new Feed(
                 link,
                 topic.name(),
                 topic.id(),
-                topic.spans().stream().map(ReadRange.Span::below).toList());
-        changes = new BatchTable(duck, topic, table, name + "_changes", columns, rows -> rows);
-        load = "INSERT INTO " + name + " "
-                + TopicTable.latest(table.select(duck.register(topic.rows(table, ReadRange.ALL)), columns));
-        duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS " + TopicTable.latest("FROM " + changes.name()));
+                topic.spans().stream().map(ReadRange.Span::from).toList());
+        batch = new BatchTable(duck, topic, topic.table(), name + "_batch", used.or(ORDERING::contains), rows -> rows);
+        clear();
     }
 
     String select() {
         return "SELECT * FROM " + name;
     }
 
-    /** Reads all that is committed now, and waits for leaders if it must. */
-    void catchUp(Consumer<Problems> report) {
-        if (!isLoaded) duck.execute(load);
-        isLoaded = true;
+    /** For the rows of the present batch. */
+    String selectBatch() {
+        return "SELECT * EXCLUDE (__tombstone) FROM " + batch.name() + " WHERE NOT __tombstone";
+    }
+
+    /** @param query over {@link #selectBatch}; a record for which it fails counts as a tombstone */
+    void checkWith(Optional<String> query) {
+        probe = query;
+    }
+
+    TopicSnapshot topic() {
+        return topic;
+    }
+
+    Feed feed() {
+        return feed;
+    }
+
+    /** Reads all that is committed now, and waits for leaders if it must. Returns whether the table may have changed. */
+    boolean catchUp(ResultTable result, Problems counts, Skipped skipped) {
+        long started = System.currentTimeMillis();
         while (!feed.refresh()) continue;
-        for (List<Long> ends = feed.ends(); !feed.hasReached(ends); ) {
-            List<PartitionRecords> batch = feed.nextBelow(ends);
-            if (batch.isEmpty()) continue;
-            report.accept(changes.load(batch));
-            deleted += duck.execute("DELETE FROM " + name + " WHERE _key IN (SELECT _key FROM " + changes.name() + ")");
-            duck.execute("INSERT INTO " + name + " " + TopicTable.latest("FROM " + changes.name()));
-            if (deleted < DELETED_MAX) continue;
-            duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS FROM " + name);
-            deleted = 0;
+        boolean hasChanged = !isLoaded;
+        boolean hasGaps = false;
+        for (List<Long> ends = feed.ends(); !feed.hasReached(ends); hasChanged = true) {
+            long before = feed.offsetsRead();
+            List<PartitionRecords> records = feed.nextBelow(ends);
+            hasGaps |= feed.offsetsRead() - before
+                    > records.stream()
+                            .mapToLong(PartitionRecords::getRecordsCount)
+                            .sum();
+            if (!records.isEmpty())
+                result.bisect(records, part -> counts.addAll(add(part)), (partition, record, reason) -> {
+                    skipped.add(counts, partition, record, reason);
+                    add(List.of(PartitionRecords.newBuilder()
+                            .setPartition(partition)
+                            .addRecords(record.toBuilder().clearValue())
+                            .build()));
+                });
+            if (unapplied > CHANGES_MAX) apply();
         }
+        boolean mayLackTombstones = feed.takeDeleted() > 0
+                || (hasGaps && System.currentTimeMillis() - caughtUpMillis > topic.deleteRetentionMillis());
+        caughtUpMillis = started;
+        if (isLoaded && mayLackTombstones) {
+            clear();
+            feed.rewindToStart();
+            return catchUp(result, counts, skipped);
+        }
+        isLoaded = true;
+        if (unapplied > 0) apply();
+        return hasChanged;
+    }
+
+    private Problems add(List<PartitionRecords> records) {
+        Problems misfits = batch.load(records);
+        probe.ifPresent(query -> duck.execute("CREATE OR REPLACE TEMP TABLE __probe AS " + query));
+        unapplied += duck.execute("INSERT INTO " + changes + " FROM " + batch.name());
+        return misfits;
+    }
+
+    /** Most keys of a compacted topic occur once, and need no sorting. */
+    private void apply() {
+        deleted += duck.execute("DELETE FROM " + name + " WHERE _key IN (SELECT _key FROM " + changes + ")");
+        duck.execute("CREATE OR REPLACE TEMP TABLE __repeated AS SELECT _key FROM " + changes
+                + " GROUP BY 1 HAVING count(*) > 1");
+        duck.execute("INSERT INTO " + name + " SELECT * EXCLUDE (__tombstone) FROM " + changes
+                + " ANTI JOIN __repeated USING (_key) WHERE _key IS NOT NULL AND NOT __tombstone UNION ALL ("
+                + TopicTable.latest("FROM " + changes + " SEMI JOIN __repeated USING (_key)") + ")");
+        clearChanges();
+        if (deleted < DELETED_MAX) return;
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS FROM " + name);
+        deleted = 0;
+    }
+
+    private void clear() {
+        isLoaded = false;
+        clearChanges();
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS SELECT * EXCLUDE (__tombstone) FROM " + changes);
+    }
+
+    private void clearChanges() {
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + changes + " AS FROM " + batch.name() + " LIMIT 0");
+        unapplied = 0;
     }
 }

@@ -1,19 +1,15 @@
 package akkord.protocol.engine.live;
 
 import akkord.protocol.engine.duckdb.DuckSession;
-import akkord.protocol.engine.duckdb.ResultRows;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.plan.Planner;
-import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveOptions;
 import akkord.protocol.grpc.engine.RunStatement;
-import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.SqlColumns;
-import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -22,15 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Runs a live query until it is cancelled. Each step reads a batch, sends the rows that are final, and then a checkpoint. A run that
- * begins at a checkpoint first reads the records of the open windows again, and sends exactly the rows that came after it.
- */
+/** Plans a live query and finds where it begins. Plans it again whenever a topic gets a new column or a wider one. */
 public final class LiveQuery {
-
-    /** How often notices are sent, new partitions are sought, and a checkpoint is sent although there are no rows. */
-    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     /** Allows for the loss of a node and the replay. */
     private static final long RESTART_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
@@ -40,171 +29,115 @@ public final class LiveQuery {
     private final RunStatement statement;
     private final int rowBytesMax;
 
-    /** The state after the last whole step. */
-    private LiveCheckpoint checkpoint;
-
-    private SqlColumns announced = SqlColumns.getDefaultInstance();
-
     public LiveQuery(DuckSession duck, SessionLink link, Planner planner, RunStatement statement, int rowBytesMax) {
         this.duck = duck;
         this.link = link;
         this.planner = planner;
         this.statement = statement;
         this.rowBytesMax = rowBytesMax;
-        checkpoint = statement.getCheckpoint();
     }
 
-    /** Returns only if the statement is just described: then after the columns and the first checkpoint. */
+    /**
+     * Returns after the columns and the first checkpoint if the statement is just described. A table's query also returns when its
+     * columns have changed, and must then be started again, since it reads back what the node has committed.
+     */
     public void run() {
         ObjectNode query = planner.parse();
+        LiveCheckpoint checkpoint = statement.getCheckpoint();
+        SqlColumns announced = SqlColumns.getDefaultInstance();
         while (true) {
-            LivePlan plan = planner.withRareColumns(() -> LivePlan.of(duck, link, planner, query));
+            LivePlan plan = planner.withRareColumns(() -> new LivePlan(
+                    duck,
+                    link,
+                    planner,
+                    query,
+                    statement.hasTarget() ? Optional.of(statement.getTarget()) : Optional.empty()));
+            if (statement.getChecksReplay()) plan.sources.forEach(this::checkReplay);
+            Skipped skipped = new Skipped(link, statement.getTarget());
+            LiveOutput output = new LiveOutput(duck, link, plan, statement, skipped, rowBytesMax);
             if (checkpoint.getTopicId().isEmpty()) checkpoint = first(plan);
             checkpoint = checkpoint.toBuilder()
+                    .setShape(plan.shape())
+                    .setHasTotals(plan.totals.isPresent())
+                    .setTableKey(plan.tableKey.isPresent() ? output.lookupColumn() : "")
                     .clearColumns()
-                    .addAllColumns(planner.columns())
+                    .addAllColumns(plan.topicColumns())
                     .build();
-            if (statement.getChecksReplay()) checkReplay(plan);
-            Run run = new Run(plan);
-            if (statement.getRequest().getDescribeOnly()) {
-                link.send(FromEngine.newBuilder().setCheckpoint(checkpoint));
-                return;
-            }
-            run.untilColumnsChange();
-        }
-    }
-
-    private void checkReplay(LivePlan plan) {
-        if (plan.windows().isEmpty()) return;
-        long neededMillis = plan.windows().get().window().size() / 1000
-                + statement.getLive().getLatenessMs()
-                + RESTART_MILLIS;
-        if (plan.topic().compactionLagMillis().orElse(Long.MAX_VALUE) < neededMillis)
-            throw new SqlFailure(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "compaction of the topic \"" + plan.topic().name()
-                                    + "\" may remove records of open windows, which the query must read again after a restart")
-                    .withHint("Set the topic's min.compaction.lag.ms to at least " + neededMillis + ".");
-    }
-
-    /** From now on means the windows that end from now on, with their earlier records. */
-    private LiveCheckpoint first(LivePlan plan) {
-        TopicSnapshot topic = plan.topic();
-        LiveOptions options = statement.getLive();
-        List<Long> start = topic.spans().stream()
-                .map(options.getFromEarliest() ? ReadRange.Span::from : ReadRange.Span::below)
-                .toList();
-        LiveCheckpoint.Builder first = LiveCheckpoint.newBuilder()
-                .setTopic(topic.name())
-                .setTopicId(topic.id())
-                .addAllReadBelow(start);
-        Feed replay = new Feed(link, topic.name(), topic.id(), start);
-        plan.windows()
-                .filter(windows ->
-                        !options.getFromEarliest() && !windows.window().isSession())
-                .ifPresent(windows -> {
-                    first.setClosedMicros(windows.closedAt(WindowProgress.now() - 1000 * options.getLatenessMs()));
-                    replay.rewindTo(windows.openFrom(first.getClosedMicros()) / 1000 - options.getLatenessMs());
-                });
-        return first.addAllReplayFrom(replay.positions()).build();
-    }
-
-    /** The query with one set of columns. */
-    private final class Run {
-        private final LivePlan plan;
-        private final ResultRows result;
-        private final Feed feed;
-        private final Optional<WindowProgress> progress;
-        private final Problems problems;
-        private LiveCheckpoint sent = checkpoint;
-        private long reportedLate = checkpoint.getLate();
-        private long reportedNanos = System.nanoTime();
-
-        Run(LivePlan plan) {
-            this.plan = plan;
-            result = new ResultRows(plan.columns(), rowBytesMax);
-            feed = new Feed(link, checkpoint.getTopic(), checkpoint.getTopicId(), checkpoint.getReplayFromList());
-            progress = plan.windows()
-                    .map(windows ->
-                            new WindowProgress(duck, windows, plan.batch().name(), statement.getLive(), checkpoint));
-            problems = new Problems(checkpoint.getTopic());
             SqlColumns columns = SqlColumns.newBuilder()
-                    .addAllColumns(result.columns())
+                    .addAllColumns(output.columns())
                     .setLive(true)
                     .build();
             if (!columns.equals(announced))
                 link.respond(SqlResponse.newBuilder().setColumns(columns));
             announced = columns;
-        }
-
-        void untilColumnsChange() {
-            try {
-                replay();
-                while (true) step();
-            } catch (BatchTable.ColumnsChanged changed) {
-                notify(problems);
+            if (!statement.getRequest().getDescribeOnly()) {
+                if (plan.tableKey.isPresent())
+                    output.loadTable(planner.settledLatest(
+                            statement.getTarget().getResults().getName()));
+                plan.totals.ifPresent(totals ->
+                        totals.load(planner.settledLatest(statement.getTarget().getStateTopic())));
+                checkpoint = new LiveRun(duck, link, plan, statement, output, skipped, checkpoint).untilColumnsChange();
+            }
+            if (statement.getRequest().getDescribeOnly() || plan.tableKey.isPresent()) {
+                link.send(FromEngine.newBuilder()
+                        .setCheckpoint(checkpoint.toBuilder().clearColumns().addAllColumns(plan.topicColumns())));
+                return;
             }
         }
+    }
 
-        private void replay() {
-            while (!feed.refresh()) continue;
-            while (!feed.hasReached(checkpoint.getReadBelowList())) {
-                plan.batch().load(feed.nextBelow(checkpoint.getReadBelowList()));
-                progress.ifPresent(windows -> windows.add(Optional.empty()));
-            }
-            progress.ifPresent(windows -> feed.countMissing(checkpoint.getReplayRecords() - windows.replayRecords()));
-        }
+    private void checkReplay(LivePlan.Source source) {
+        if (source.windows().isEmpty()) return;
+        long neededMillis = source.windows().get().window().size() / 1000
+                + statement.getLive().getLatenessMs()
+                + RESTART_MILLIS;
+        if (source.topic().compactionLagMillis().orElse(Long.MAX_VALUE) < neededMillis)
+            throw new SqlFailure(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "compaction of the topic \"" + source.topic().name()
+                                    + "\" may remove records of open windows, which the query must read again after a restart")
+                    .withHint("Set the topic's min.compaction.lag.ms to at least " + neededMillis + ".");
+    }
 
-        private void step() {
-            LiveCheckpoint.Builder next = checkpoint.toBuilder();
-            boolean isReportDue = System.nanoTime() - reportedNanos > REPORT_NANOS;
-            if (isReportDue) feed.refresh();
-            List<PartitionRecords> batch = feed.next(partition ->
-                    progress.map(windows -> windows.newest(partition)).orElse(0L));
-            Problems found = batch.isEmpty()
-                    ? new Problems(next.getTopic())
-                    : plan.batch().load(batch);
-            if (progress.isPresent()) {
-                if (!batch.isEmpty()) progress.get().add(Optional.of(found));
-                progress.get().close(feed, () -> emit(next));
-            } else if (!batch.isEmpty()) emit(next);
-            found.add("been deleted or compacted away while the query still needed them", feed.takeDeleted());
-            problems.addAll(found);
-            next.setUnreadable(next.getUnreadable() + found.records());
-            next.clearReadBelow()
-                    .addAllReadBelow(feed.positions())
-                    .clearReplayFrom()
-                    .addAllReplayFrom(feed.positions());
-            progress.ifPresent(windows -> windows.addTo(next));
-            checkpoint = next.build();
-            if (isReportDue) report();
-            // An unchanged checkpoint is sent too, since the node learns by writing it that the query was paused or has
-            // moved.
-            if (isReportDue || checkpoint.getRows() > sent.getRows())
-                link.send(FromEngine.newBuilder().setCheckpoint(sent = checkpoint));
-            progress.ifPresent(WindowProgress::dropClosed);
-        }
+    private LiveCheckpoint first(LivePlan plan) {
+        if (plan.sources.isEmpty())
+            return LiveCheckpoint.newBuilder()
+                    .setTopic(plan.latest.get(0).topic().name())
+                    .setTopicId(plan.latest.get(0).topic().id())
+                    .build();
+        List<LiveCheckpoint> starts = plan.sources.stream().map(this::first).toList();
+        return starts.get(0).toBuilder()
+                .addAllMoreSources(starts.subList(1, starts.size()))
+                .build();
+    }
 
-        private void emit(LiveCheckpoint.Builder next) {
-            for (LatestTable table : plan.latest()) table.catchUp(this::notify);
-            next.setRows(next.getRows()
-                    + result.read(
-                            duck,
-                            plan.sql(),
-                            rows -> link.respond(SqlResponse.newBuilder().setRows(rows))));
-        }
-
-        private void report() {
-            problems.add("come too late for a window (the option lateness)", checkpoint.getLate() - reportedLate);
-            notify(problems);
-            problems.clear();
-            reportedLate = checkpoint.getLate();
-            reportedNanos = System.nanoTime();
-        }
-
-        private void notify(Problems counted) {
-            for (SqlNotice notice : counted.notices())
-                link.respond(SqlResponse.newBuilder().setNotice(notice));
-        }
+    /** From now on means the windows that end from now on, with their earlier records. */
+    private LiveCheckpoint first(LivePlan.Source source) {
+        TopicSnapshot topic = source.topic();
+        LiveOptions options = statement.getLive();
+        Feed replay = new Feed(
+                link,
+                topic.name(),
+                topic.id(),
+                topic.spans().stream()
+                        .map(options.getFromEarliest() ? ReadRange.Span::from : ReadRange.Span::below)
+                        .toList());
+        boolean isAtTime = options.getFromTimestampMs() > 0;
+        if (isAtTime) replay.rewindTo(options.getFromTimestampMs());
+        LiveCheckpoint.Builder first = LiveCheckpoint.newBuilder()
+                .setTopic(topic.name())
+                .setTopicId(topic.id())
+                .addAllReadBelow(replay.positions());
+        source.windows()
+                .filter(windows ->
+                        !options.getFromEarliest() && !windows.window().isSession())
+                .ifPresent(windows -> {
+                    first.setClosedMicros(windows.closedAt(
+                            isAtTime
+                                    ? 1000 * options.getFromTimestampMs()
+                                    : WindowProgress.now() - 1000 * options.getLatenessMs()));
+                    replay.rewindTo(windows.openFrom(first.getClosedMicros()) / 1000 - options.getLatenessMs());
+                });
+        return first.addAllReplayFrom(replay.positions()).build();
     }
 }

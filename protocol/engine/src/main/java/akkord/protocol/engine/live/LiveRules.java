@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Ints;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Admits only queries whose result is the same whether they see all records at once, or batch by batch and window by window. So
@@ -17,42 +18,70 @@ import java.util.Set;
 final class LiveRules {
 
     private final TableReference stream;
-    private final Aggregates aggregates;
+    private final Selects selects;
 
     /** The columns that tell windows apart. Sessions with one start may end at different times. */
     private final Set<String> windowColumns;
 
-    private LiveRules(TableReference stream, Aggregates aggregates) {
+    private LiveRules(TableReference stream, Selects selects) {
+        this.selects = selects;
         this.stream = stream;
-        this.aggregates = aggregates;
+
         if (!stream.isWindow()) windowColumns = Set.of();
         else if (Trees.functionName(stream.node().path("function")).equals("session"))
             windowColumns = Set.of("window_end");
         else windowColumns = Set.of("window_start", "window_end");
     }
 
-    /** Returns the topic that the query follows. */
-    static TableReference check(JsonNode query, List<TableReference> tables, Aggregates aggregates) {
-        List<TableReference> streams = tables.stream()
-                .filter(table -> !table.isLatest() || table.isWindow())
-                .toList();
-        if (streams.size() != 1
-                || streams.get(0).isLatest()
-                || Catalog.has(streams.get(0).schema(), streams.get(0).name()))
-            throw refusal("follows exactly one topic", "Join other topics by their latest values: JOIN latest.NAME.");
-        new LiveRules(streams.get(0), aggregates).checkQuery(query);
-        return streams.get(0);
+    /** For a query whose result is a stream of rows. */
+    static void check(JsonNode query, List<TableReference> streams, Selects selects) {
+        for (TableReference stream : streams) new LiveRules(stream, selects).checkQuery(query);
+        checkSources(query, streams);
+    }
+
+    /** For the SELECT that keeps running totals. */
+    static void checkTotals(JsonNode select, List<TableReference> streams, Selects selects) {
+        for (TableReference stream : streams) new LiveRules(stream, selects).checkFrom(select.path("from_table"));
+        checkSources(select.path("from_table"), streams);
+    }
+
+    /** Streams may meet only in a UNION ALL, all of whose parts have one, and no rows of several windows' streams are combined. */
+    @SuppressWarnings("ReferenceEquality") // equal references at other places are other tables
+    private static void checkSources(JsonNode query, List<TableReference> streams) {
+        Predicate<JsonNode> hasAny =
+                tree -> Trees.any(tree, node -> streams.stream().anyMatch(stream -> stream.node() == node));
+        if (streams.isEmpty()
+                || streams.stream().anyMatch(stream -> stream.isLatest() || Catalog.has(stream.schema(), stream.name()))
+                || Trees.any(
+                        query,
+                        node -> Trees.type(node).equals("JOIN")
+                                && hasAny.test(node.path("left"))
+                                && hasAny.test(node.path("right"))))
+            throw refusal(
+                    "follows one topic, or several in a UNION ALL",
+                    "Join other topics by their latest values: JOIN latest.NAME.");
+        for (JsonNode union : Trees.all(query, node -> node.has("setop_type") && hasAny.test(node)))
+            if (!Trees.branches(union).stream().allMatch(hasAny))
+                throw refusal("needs a topic in each part of its UNION ALL", "");
     }
 
     private void checkQuery(JsonNode select) {
+        if (select.has("setop_type")) {
+            if (!select.path("setop_type").asText().equals("UNION")
+                    || !select.path("setop_all").asBoolean()
+                    || !select.path("modifiers").isEmpty())
+                throw refusal("combines queries only by UNION ALL, without ORDER BY or LIMIT", "");
+            Trees.branches(select).stream().filter(this::hasStream).forEach(this::checkQuery);
+            return;
+        }
         if (!select.has("select_list") || !hasStream(select.path("from_table")))
             throw refusal(
                     "must have its topic in FROM",
-                    "It may be in a subquery there, but not in a UNION, a WITH or an expression.");
+                    "It may be in a subquery there, but not in a recursive WITH or an expression.");
         if (select.hasNonNull("sample")
                 || !stream.node().path("column_name_alias").isEmpty())
             throw refusal("cannot sample its topic or rename the columns in FROM", "");
-        if (isAggregated(select)) checkGroups(select);
+        if (selects.isAggregated(select)) checkGroups(select);
         for (JsonNode modifier : select.path("modifiers")) {
             if (Trees.type(modifier).startsWith("LIMIT"))
                 throw refusal(
@@ -67,20 +96,9 @@ final class LiveRules {
         checkFrom(select.path("from_table"));
     }
 
-    private boolean isAggregated(JsonNode select) {
-        return !select.path("group_sets").isEmpty()
-                || select.hasNonNull("having")
-                || groupsByAll(select)
-                || !aggregates.in(select).isEmpty();
-    }
-
-    private static boolean groupsByAll(JsonNode select) {
-        return select.path("aggregate_handling").asText().equals("FORCE_AGGREGATES");
-    }
-
     private void checkGroups(JsonNode select) {
         if (select.path("group_sets").isEmpty())
-            requireWindow(select, groupsByAll(select) ? select.path("select_list") : List.of(), "GROUP BY");
+            requireWindow(select, Selects.groupsByAll(select) ? select.path("select_list") : List.of(), "GROUP BY");
         for (JsonNode set : select.path("group_sets")) {
             List<JsonNode> keys = new java.util.ArrayList<>();
             set.forEach(index -> keys.add(select.path("group_expressions").path(index.asInt())));
@@ -89,10 +107,13 @@ final class LiveRules {
     }
 
     private void requireWindow(JsonNode select, Iterable<JsonNode> keys, String clause) {
+        if (Trees.any(select.path("from_table"), node -> node.has("setop_type") && hasStream(node))
+                && stream.isWindow())
+            throw refusal("cannot combine the windows of a UNION ALL", "Aggregate in each of its parts.");
         for (JsonNode key : keys) if (windowColumns.contains(Trees.columnName(resolved(select, key, clause)))) return;
         throw refusal(
                 "that combines records needs window_end in its " + clause,
-                "For example: SELECT window_end, count(*) FROM tumble(orders, _timestamp, interval '1 minute') GROUP BY window_end");
+                "For example: SELECT window_end, count(*) FROM tumble(orders, _timestamp, interval '1 minute') GROUP BY window_end. Without windows, CREATE LIVE QUERY keeps a table of totals.");
     }
 
     /** A key of GROUP BY may be the position or the alias of a result column. */
@@ -131,7 +152,7 @@ final class LiveRules {
         return Trees.any(tree, node -> node == stream.node());
     }
 
-    private static SqlFailure refusal(String rule, String hint) {
+    static SqlFailure refusal(String rule, String hint) {
         return new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "a live query " + rule).withHint(hint);
     }
 }

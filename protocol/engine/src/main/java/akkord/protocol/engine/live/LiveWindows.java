@@ -5,22 +5,21 @@ import static akkord.protocol.engine.plan.WindowCall.TIME;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.plan.WindowCall;
 import akkord.protocol.grpc.engine.LateSpan;
+import akkord.protocol.sql.Lexer;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 
 /**
- * The rows that open windows need, or their {@link Partials}, in a temporary table. The view {@link #DUE} shows them with the
+ * The rows that open windows need, or their {@link Partials}, in a temporary table. The view {@link #due} shows them with the
  * windows that are closing.
  */
 final class LiveWindows {
 
-    static final String DUE = "__due";
-
     /** Sessions are checked for their end each time the watermark has advanced by so much, in microseconds. */
     static final long SESSION_STEP = 500_000;
 
-    private static final String KEPT = "__kept";
+    private final String kept;
 
     /** Partial results are merged when so many were added, since a long window may not close for hours. */
     private static final long UNMERGED_MAX = 500_000;
@@ -32,6 +31,7 @@ final class LiveWindows {
     private final Optional<Partials> partials;
     private long unmerged;
     private long merged;
+    private long nextSessionEnd = Long.MAX_VALUE;
 
     /** The oldest time that was added since the last merge. */
     private long unmergedFrom = Long.MAX_VALUE;
@@ -42,9 +42,40 @@ final class LiveWindows {
         this.window = window;
         this.alias = alias;
         this.batch = batch;
+        kept = batch + "_kept";
         this.partials = partials;
-        duck.execute("CREATE OR REPLACE TEMP TABLE " + KEPT + " AS " + toKeep("false"));
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + kept + " AS " + toKeep("false"));
         showDue(0, 0);
+    }
+
+    String due() {
+        return batch + "_due";
+    }
+
+    /** No window ends, and no row can be dropped, before this time. */
+    long nextEnd(long closed) {
+        return window.isSession() ? nextSessionEnd : closed + window.slide();
+    }
+
+    /**
+     * A condition for the batch's rows that are late. A row is not late for sessions if it lies inside an open one, or if it begins or
+     * extends one that is still open and lies after all of its key's written ones.
+     */
+    String late(long closed) {
+        if (!window.isSession()) return TIME + " < " + closed;
+        String key = "("
+                + String.join(
+                        "", window.keys().stream().map(each -> each + ", ").toList()) + "0, 0) AS __key";
+        String as = " AS " + Lexer.quoteName(alias);
+        String sessions = window.sessions(
+                "FROM " + kept + " UNION ALL FROM " + batch + " WHERE " + TIME + " >= " + closed, alias);
+        String same = "FROM __sessions s WHERE s.__key IS NOT DISTINCT FROM b.__key AND ";
+        return "(_partition, _offset) IN (WITH __sessions AS MATERIALIZED (SELECT DISTINCT " + key
+                + ", __start, __end FROM (" + sessions + ")" + as
+                + ") SELECT (_partition, _offset) FROM (SELECT _partition, _offset, " + TIME + " AS t, " + key
+                + " FROM " + batch + as + " WHERE " + TIME + " < " + closed
+                + ") b WHERE NOT EXISTS (" + same + "__end > " + closed + " AND __start <= t) AND (t + " + window.size()
+                + " <= " + closed + " OR EXISTS (" + same + "__end <= " + closed + " AND __end > t)))";
     }
 
     WindowCall window() {
@@ -64,37 +95,44 @@ final class LiveWindows {
     /**
      * Keeps the batch's rows. A late row still counts in the hopping windows that are open, but in no session.
      *
-     * @param dropped for a replay of sessions: where rows were late when they were first read
+     * @param dropped for sessions: where rows were late when they were first read
      */
-    void add(long oldest, long closed, long timeMax, Optional<List<LateSpan>> dropped) {
-        String wanted = TIME + " >= " + (window.isSession() ? closed : openFrom(closed));
-        if (window.isSession() && dropped.isPresent()) wanted = notIn(dropped.get());
-        unmerged += duck.execute("INSERT INTO " + KEPT + " " + toKeep(wanted + " AND " + TIME + " <= " + timeMax));
+    void add(long oldest, long closed, long timeMax, List<LateSpan> dropped) {
+        String wanted = window.isSession() ? notIn(dropped) : TIME + " >= " + openFrom(closed);
+        nextSessionEnd = Math.min(nextSessionEnd, oldest + window.size());
+        unmerged += duck.execute("INSERT INTO " + kept + " " + toKeep(wanted + " AND " + TIME + " <= " + timeMax));
         if (partials.isEmpty()) return;
         unmergedFrom = Math.min(unmergedFrom, oldest - oldest % window.slide());
         if (unmerged > Math.max(UNMERGED_MAX, merged / 4)) keepOpen(closed);
     }
 
     void showDue(long closedBefore, long closedNow) {
-        duck.execute("CREATE OR REPLACE TEMP VIEW " + DUE + " AS "
-                + window.windows("FROM " + KEPT, alias, closedBefore, closedNow));
+        duck.execute("CREATE OR REPLACE TEMP VIEW " + due() + " AS "
+                + window.windows("FROM " + kept, alias, closedBefore, closedNow));
     }
 
     /** Drops what only closed windows need, by copying the rest. Returns the oldest time that is still needed. */
     long keepOpen(long closed) {
-        String open = "SELECT * FROM " + KEPT + " WHERE " + TIME + " >= " + openFrom(closed);
-        if (window.isSession())
-            open = "SELECT * EXCLUDE (__start, __end) FROM (" + window.sessions("FROM " + KEPT, alias)
-                    + ") WHERE __end > " + closed;
-        else if (partials.isPresent())
+        String open = "SELECT * FROM " + kept + " WHERE " + TIME + " >= " + openFrom(closed);
+        if (window.isSession()) {
+            // A written session stays for one more gap, in which a row that belongs to it could otherwise begin
+            // another.
+            duck.execute("CREATE OR REPLACE TEMP TABLE __sessions_left AS FROM ("
+                    + window.sessions("FROM " + kept, alias) + ") WHERE __end > " + (closed - window.size()));
+            String next = duck.value(
+                    "SELECT min(__end + if(__end > " + closed + ", 0, " + window.size() + ")) FROM __sessions_left");
+            nextSessionEnd = next == null ? Long.MAX_VALUE : Long.parseLong(next);
+            open = "SELECT * EXCLUDE (__start, __end) FROM __sessions_left";
+        } else if (partials.isPresent())
             open = open + " AND " + TIME + " < " + unmergedFrom + " UNION ALL "
                     + partials.get().merge(open + " AND " + TIME + " >= " + unmergedFrom);
-        duck.execute("CREATE OR REPLACE TEMP TABLE " + KEPT + " AS " + open);
-        merged = Long.parseLong(String.valueOf(duck.value("SELECT count(*) FROM " + KEPT)));
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + kept + " AS " + open);
+        merged = Long.parseLong(String.valueOf(duck.value("SELECT count(*) FROM " + kept)));
         unmerged = 0;
         unmergedFrom = Long.MAX_VALUE;
         if (!window.isSession()) return openFrom(closed);
-        String oldest = duck.value("SELECT min(" + TIME + ") FROM " + KEPT);
+        duck.execute("DROP TABLE __sessions_left");
+        String oldest = duck.value("SELECT min(" + TIME + ") FROM " + kept);
         return oldest == null ? Long.MAX_VALUE : Long.parseLong(oldest);
     }
 

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Splits a query's aggregates into partial results for each pane, a span as long as the windows' slide, and their merge. Open
@@ -22,7 +23,8 @@ import java.util.stream.IntStream;
  */
 final class Partials {
 
-    private static final Set<String> MERGEABLE = Set.of("count_star", "count", "sum", "min", "max", "avg");
+    private static final Set<String> MERGEABLE =
+            Set.of("count_star", "count", "sum", "min", "max", "avg", "bool_and", "bool_or");
 
     private final DuckSession duck;
     private final long slide;
@@ -72,6 +74,58 @@ final class Partials {
             if (named.contains(column.toLowerCase(Locale.ROOT)))
                 split.addKey(Lexer.quoteName(column), Lexer.quoteName(column));
         return Optional.of(split);
+    }
+
+    /** Rewrites a SELECT without windows to read its groups' partial results from a table. */
+    static Partials ofGroups(Selects selects, ObjectNode select, String table) {
+        DuckSession duck = selects.duck();
+        List<ObjectNode> calls = selects.aggregates().in(select);
+        if (!calls.stream().allMatch(Partials::isMergeable)
+                || select.path("group_sets").size() > 1)
+            throw LiveRules.refusal(
+                    "keeps running totals only with count, sum, min, max, avg, bool_and and bool_or, and without grouping sets",
+                    "Any query works on the latest values of a topic: FROM latest.NAME.");
+        Partials split = new Partials(duck, 0, "");
+        List<ObjectNode> groups = selects.groupKeys(select);
+        for (JsonNode item : select.path("select_list"))
+            if (Trees.is(item, "COLUMN_REF") && item.path("alias").asText().isEmpty())
+                ((ObjectNode) item)
+                        .put(
+                                "alias",
+                                Trees.columnPath(item)
+                                        .get(Trees.columnPath(item).size() - 1));
+        for (ObjectNode call : calls) Trees.replace(call, duck.parseExpression(split.merged(call)));
+        select.putNull("where_clause");
+        select.putArray("group_expressions");
+        List<String> names = new ArrayList<>();
+        for (ObjectNode group : groups) names.add(split.addKey(duck.printExpression(group), "__g" + names.size()));
+        for (ObjectNode use :
+                Aggregates.own(select, node -> groups.stream().anyMatch(group -> Selects.isSame(group, node))))
+            for (int i = 0; i < groups.size(); i++)
+                if (Selects.isSame(groups.get(i), use)) Trees.replace(use, duck.parseExpression(names.get(i)));
+        ObjectNode merging =
+                duck.parse("SELECT 1 FROM " + table + (names.isEmpty() ? "" : " GROUP BY " + String.join(", ", names)));
+        for (String clause : List.of("from_table", "group_expressions", "group_sets", "aggregate_handling"))
+            select.set(clause, merging.get(clause));
+        return split;
+    }
+
+    /** For {@link #ofGroups}: the partial results of some rows. @param rows a FROM clause and what follows it */
+    String ofGroups(String rows) {
+        return grouped("0 AS " + WindowCall.TIME, keys, partials, rows.strip().substring("FROM ".length()));
+    }
+
+    /** As {@link #merge}, with a further aggregate as the last column. */
+    String merge(String partialRows, String further) {
+        return grouped(
+                WindowCall.TIME,
+                keyNames,
+                Stream.concat(merges.stream(), Stream.of(further)).toList(),
+                "(" + partialRows + ")");
+    }
+
+    List<String> keyNames() {
+        return keyNames;
     }
 
     private static boolean isMergeable(JsonNode call) {

@@ -3,11 +3,12 @@ package akkord.protocol.engine.live;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * The event time up to which a topic is taken to be complete. Has no clock; all times are microseconds since 1970.
  *
- * <p>It is the lateness behind the slowest partition's newest time. A partition that is read to its end and has been silent for the
+ * <p>It is the lateness behind the slowest partition's newest time. A partition that is read to its end and has had no usable time for the
  * idle time does not count. When all are idle, the newest time advances with the clock until the last window has closed. It is never
  * ahead of the clock, so one record from the future cannot close all windows.
  */
@@ -31,12 +32,22 @@ final class Watermark {
 
     /** @param time the newest in the partition's batch; {@link #NONE} if no record had one */
     void observe(int partition, long time, long now) {
+        if (time == NONE) return;
         newest.merge(partition, time, Math::max);
         heard.put(partition, now);
     }
 
     long newest(int partition) {
         return newest.getOrDefault(partition, NONE);
+    }
+
+    /** How long it takes until the next partition is idle; {@link Long#MAX_VALUE} if all are. */
+    long untilIdle(long now) {
+        return Stream.concat(heard.values().stream(), Stream.of(started))
+                .mapToLong(last -> last + idle - now)
+                .filter(left -> left > 0)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** @param isDrained whether all records of the partition are read; asked only about silent ones */

@@ -4,7 +4,6 @@ import static akkord.protocol.engine.plan.WindowCall.TIME;
 
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.plan.WindowCall;
-import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.grpc.engine.LateSpan;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveOptions;
@@ -12,8 +11,10 @@ import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.google.common.base.Suppliers;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -32,6 +33,8 @@ final class WindowProgress {
     private final Watermark watermark;
     private final ReplayMarks marks;
     private final List<LateSpan> lateSpans;
+    private final Set<Integer> withoutTime = new HashSet<>();
+    private long lastWatermark = Watermark.NONE;
     private long closed;
     private long late;
     private boolean keepsClosedWindows;
@@ -56,44 +59,102 @@ final class WindowProgress {
         return watermark.newest(partition);
     }
 
-    /** Takes the rows of the batch's table. @param problems counts those without a usable time; empty for a replay */
-    void add(Optional<Problems> problems) {
+    /** The counts and times of a partition's rows in a batch. */
+    private record Part(
+            int partition, long firstOffset, long oldest, long newest, long untimed, long timed, long inSeconds) {}
+
+    /** A row whose time is before the closed time. */
+    private record Behind(int partition, long offset, boolean isLate) {}
+
+    /** Hears of the rows of a batch that are in no window. */
+    interface Reports {
+        void untimed(long rows);
+
+        void inSeconds(long rows);
+
+        void dropped(int partition, long offset, String reason);
+    }
+
+    /** Takes the rows of the batch's table. If that fails, nothing has changed. @param reports empty for a replay */
+    void add(Optional<Reports> reports) {
         long now = now();
         long timeMax = now + AHEAD_MAX;
-        long[] oldest = {timeMax};
+        List<Part> parts = new ArrayList<>();
         duck.query(
-                "SELECT _partition, min(_offset), max(_offset), min(t), coalesce(max(t), -1), count(*) - count(t), count(*) FILTER (WHERE t < "
-                        + closed + "), count(t) FROM (SELECT _partition, _offset, CASE WHEN " + TIME + " <= " + timeMax
-                        + " THEN "
-                        + TIME + " END AS t FROM " + batch + ") GROUP BY 1",
-                row -> {
-                    int partition = row.getInt(1);
-                    long newest = row.getLong(5);
-                    watermark.observe(partition, newest < 0 ? Watermark.NONE : newest, now);
-                    if (newest >= 0) marks.add(partition, row.getLong(2), newest, row.getLong(8));
-                    if (newest >= 0) oldest[0] = Math.min(oldest[0], row.getLong(4));
-                    if (problems.isEmpty()) return;
-                    problems.get()
-                            .add(
-                                    "no valid time for the window, or one that is more than an hour ahead, and so no window",
-                                    row.getLong(6));
-                    if (row.getLong(7) > 0) countLate(partition, row.getLong(2), row.getLong(3) + 1, row.getLong(7));
-                });
-        windows.add(oldest[0], closed, timeMax, problems.isEmpty() ? Optional.of(lateSpans) : Optional.empty());
+                "SELECT _partition, min(_offset), coalesce(min(t), " + timeMax
+                        + "), coalesce(max(t), -1), count(*) - count(t), count(t), count(*) FILTER (WHERE "
+                        + WindowCall.IN_SECONDS + ") FROM (SELECT _partition, _offset, " + TIME + ", CASE WHEN " + TIME
+                        + " <= " + timeMax + " THEN " + TIME + " END AS t FROM " + batch + ") GROUP BY 1",
+                row -> parts.add(new Part(
+                        row.getInt(1),
+                        row.getLong(2),
+                        row.getLong(3),
+                        row.getLong(4),
+                        row.getLong(5),
+                        row.getLong(6),
+                        row.getLong(7))));
+        long oldest = parts.stream().mapToLong(Part::oldest).min().orElse(timeMax);
+        List<Behind> behind = new ArrayList<>();
+        if (reports.isPresent() && oldest < closed)
+            duck.query(
+                    "SELECT _partition, _offset, " + windows.late(closed) + " FROM " + batch + " WHERE " + TIME + " < "
+                            + closed + " ORDER BY 1, 2",
+                    row -> behind.add(new Behind(row.getInt(1), row.getLong(2), row.getBoolean(3))));
+        List<LateSpan> spans = windows.window().isSession() ? lateSpans(behind) : List.of();
+        windows.add(oldest, closed, timeMax, reports.isEmpty() ? lateSpans : spans);
+        lateSpans.addAll(spans);
+        for (Part part : parts) {
+            watermark.observe(part.partition(), part.newest() < 0 ? Watermark.NONE : part.newest(), now);
+            if (part.newest() < 0) withoutTime.add(part.partition());
+            else {
+                withoutTime.remove(part.partition());
+                marks.add(part.partition(), part.firstOffset(), part.newest(), part.timed());
+            }
+        }
+        reports.ifPresent(to -> report(to, parts, behind, timeMax));
+    }
+
+    private void report(Reports to, List<Part> parts, List<Behind> behind, long timeMax) {
+        long untimed = parts.stream().mapToLong(Part::untimed).sum();
+        to.untimed(untimed);
+        to.inSeconds(parts.stream().mapToLong(Part::inSeconds).sum());
+        if (untimed > 0)
+            duck.query(
+                    "SELECT _partition, _offset FROM " + batch + " WHERE NOT coalesce(" + TIME + " <= " + timeMax
+                            + ", false)",
+                    row -> to.dropped(row.getInt(1), row.getLong(2), "it has no valid time for the window"));
+        for (Behind row : behind) {
+            if (row.isLate()) late++;
+            if (row.isLate()) to.dropped(row.partition(), row.offset(), "it came after its window had closed");
+        }
+    }
+
+    /** For how long no window can close unless records arrive, in microseconds. */
+    long quietTime() {
+        if (marks.isEmpty()) return Long.MAX_VALUE;
+        long untilEnd =
+                lastWatermark == Watermark.NONE ? Long.MAX_VALUE : windows.nextEnd(closed) - Math.max(0, lastWatermark);
+        return Math.min(untilEnd, watermark.untilIdle(now()));
     }
 
     /** Runs {@code emit} if windows with rows have closed. */
     void close(Feed feed, Runnable emit) {
         Supplier<Boolean> isRefreshed = Suppliers.memoize(feed::refresh);
         int partitions = feed.positions().size();
-        long closedNow = windows.closedAt(
-                watermark.at(now(), partitions, partition -> isRefreshed.get() && feed.isDrained(partition)));
+        lastWatermark = watermark.at(
+                now(),
+                partitions,
+                partition -> isRefreshed.get()
+                        && (feed.isDrained(partition)
+                                || (withoutTime.contains(partition) && feed.hasKeptUp(partition))));
+        long closedNow = windows.closedAt(lastWatermark);
         if (closedNow <= closed) return;
         // A partition that was just added may have records of the closing windows.
         if (isRefreshed.get() && feed.positions().size() > partitions) return;
-        if (!marks.isEmpty()) {
+        if (!marks.isEmpty() && closedNow >= windows.nextEnd(closed)) {
             windows.showDue(closed, closedNow);
             emit.run();
+            windows.showDue(0, 0);
             keepsClosedWindows = true;
         }
         closed = closedNow;
@@ -118,19 +179,27 @@ final class WindowProgress {
     }
 
     /** A late row that a replay took into a session could join that to one which is already written. */
-    private void countLate(int partition, long from, long below, long rows) {
-        late += rows;
-        if (!windows.window().isSession()) return;
-        if (lateSpans.size() >= LATE_SPANS_MAX)
+    private List<LateSpan> lateSpans(List<Behind> behind) {
+        List<LateSpan> spans = new ArrayList<>();
+        Behind previous = new Behind(-1, 0, false);
+        for (Behind row : behind) {
+            if (row.isLate()) {
+                long from = previous.partition() == row.partition() && previous.isLate()
+                        ? spans.remove(spans.size() - 1).getFrom()
+                        : row.offset();
+                spans.add(LateSpan.newBuilder()
+                        .setPartition(row.partition())
+                        .setFrom(from)
+                        .setBelow(row.offset() + 1)
+                        .setClosedMicros(closed)
+                        .build());
+            }
+            previous = row;
+        }
+        if (lateSpans.size() + spans.size() > LATE_SPANS_MAX)
             throw new SqlFailure(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED,
-                            "too many batches had late records while one session stayed open")
-                    .withHint("Create the live query with a longer lateness.");
-        lateSpans.add(LateSpan.newBuilder()
-                .setPartition(partition)
-                .setFrom(from)
-                .setBelow(below)
-                .setClosedMicros(closed)
-                .build());
+                            SqlState.PROGRAM_LIMIT_EXCEEDED, "too many records were late while one session stayed open")
+                    .withHint("Give the live query a longer lateness.");
+        return spans;
     }
 }

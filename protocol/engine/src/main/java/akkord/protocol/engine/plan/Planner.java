@@ -15,7 +15,6 @@ import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.engine.topic.Topics;
 import akkord.protocol.grpc.engine.RunStatement;
-import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlType;
@@ -85,8 +84,11 @@ public final class Planner {
         }
     }
 
-    public List<TopicColumns> columns() {
-        return topics.columns();
+    /** A query for the latest records of a topic, once no transaction is open in it. */
+    public String settledLatest(String name) {
+        TopicSnapshot topic = topics.settled(name);
+        TopicTable table = topic.withoutFields();
+        return TopicTable.latest(table.select(duck.register(topic.latestRows(table, ReadRange.ALL)), column -> true));
     }
 
     public SqlFailure explain(DuckSession.Failed failed) {

@@ -2,7 +2,10 @@ package akkord.protocol.engine.plan;
 
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,9 +19,11 @@ import java.util.Set;
  * @param schema {@code public}, {@code latest}, {@code information_schema}, or empty
  * @param name with the parts before it that are no schema, since topic names may have dots
  */
-public record TableReference(ObjectNode node, ObjectNode select, String schema, String name, String alias) {
+public record TableReference(
+        ObjectNode node, ObjectNode select, String schema, String name, String alias, boolean isWindow) {
 
     public static final String LATEST = "latest";
+    private static final int INLINED_TABLES_MAX = 200;
 
     private static final Set<String> SCHEMAS = Set.of("public", LATEST, "information_schema");
 
@@ -79,7 +84,8 @@ public record TableReference(ObjectNode node, ObjectNode select, String schema, 
                 select,
                 hasSchema ? path.get(first) : "",
                 String.join(".", path.subList(hasSchema ? first + 1 : 0, path.size())),
-                alias.isEmpty() ? path.get(path.size() - 1) : alias);
+                alias.isEmpty() ? path.get(path.size() - 1) : alias,
+                WindowCall.isWindow(node));
     }
 
     public boolean isLatest() {
@@ -87,11 +93,31 @@ public record TableReference(ObjectNode node, ObjectNode select, String schema, 
     }
 
     public TableReference asLatest() {
-        return new TableReference(node, select, LATEST, name, alias);
+        return new TableReference(node, select, LATEST, name, alias, isWindow);
     }
 
-    public boolean isWindow() {
-        return WindowCall.isWindow(node);
+    /** Replaces each use of a common table expression by a copy of its query. */
+    public static void inlineCtes(DuckSession duck, ObjectNode query) {
+        if (Trees.any(query, node -> Trees.type(node).equals("RECURSIVE_CTE_NODE"))) return;
+        for (ObjectNode owner : Trees.all(query, Trees::isQuery)) {
+            ArrayNode ctes = owner.withObjectProperty("cte_map").withArrayProperty("map");
+            while (!ctes.isEmpty()) {
+                JsonNode cte = ctes.remove(0);
+                for (TableReference use : in(owner)) {
+                    if (use.isWindow()
+                            || !use.schema().isEmpty()
+                            || !folded(use.name()).equals(folded(cte.path("key").asText()))) continue;
+                    use.replace(duck, duck.print(cte.at("/value/query/node")));
+                    if (use.node().path("column_name_alias").isEmpty())
+                        use.node().set("column_name_alias", cte.at("/value/aliases"));
+                }
+                if (Trees.all(owner, Trees::isTable).size() > INLINED_TABLES_MAX)
+                    throw new SqlFailure(
+                            SqlState.PROGRAM_LIMIT_EXCEEDED,
+                            "the query has more than " + INLINED_TABLES_MAX
+                                    + " tables and subqueries once its WITH is expanded");
+            }
+        }
     }
 
     /** Puts a subquery in the table's place. */

@@ -94,6 +94,11 @@ public final class FieldSurvey {
         return Math.min(kind.getNumber(), Kind.BOOLEANS_VALUE);
     }
 
+    /** Whether a column is text only for want of a real value. */
+    public boolean hasPlaceholderColumn() {
+        return fields.values().stream().anyMatch(field -> field.getKind() == Kind.PLACEHOLDERS);
+    }
+
     boolean hasEncodedKeys() {
         return hasEncodedKeys;
     }

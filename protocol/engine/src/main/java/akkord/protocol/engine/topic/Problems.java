@@ -21,8 +21,12 @@ public final class Problems {
         this.topic = topic;
     }
 
+    public String topic() {
+        return topic;
+    }
+
     /** @param what completes "3 records of orders have" */
-    synchronized void add(String what, int partition, long offset) {
+    public synchronized void add(String what, int partition, long offset) {
         Count count = counts.computeIfAbsent(what, added -> new Count());
         if (count.records++ == 0) count.first = " (first in partition " + partition + " at offset " + offset + ")";
     }

@@ -6,6 +6,7 @@ import akkord.protocol.engine.topic.ReadRange.Span;
 import akkord.protocol.grpc.engine.EngineSetup;
 import akkord.protocol.grpc.engine.FieldSummary;
 import akkord.protocol.grpc.engine.NodeCall;
+import akkord.protocol.grpc.engine.OffsetSpan;
 import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.engine.TopicState;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -102,6 +103,10 @@ public final class TopicSnapshot {
     /** The column that is the records' key, if the topic is a table of their latest values; else empty. */
     public String keyColumn() {
         return state.getKeyColumn();
+    }
+
+    public boolean hasOpenTransaction() {
+        return state.getPartitionsList().stream().anyMatch(OffsetSpan::getHasOpenTransaction);
     }
 
     /** How long a tombstone stays at least. */

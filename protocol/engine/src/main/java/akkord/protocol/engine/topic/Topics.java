@@ -92,9 +92,13 @@ public final class Topics {
                 .toList();
     }
 
-    /** Of all topics that the statement has named, for a named live query to store. */
-    public List<TopicColumns> columns() {
-        return snapshots.values().stream().map(TopicSnapshot::columns).toList();
+    /** The topic as it is now, or as soon as it has no open transaction. */
+    public TopicSnapshot settled(String name) {
+        while (true) {
+            snapshots.remove(name);
+            if (!exactly(name).hasOpenTransaction()) return exactly(name);
+            link.pause(RETRY_MILLIS);
+        }
     }
 
     /** About the values that did not fit in the scans so far. */

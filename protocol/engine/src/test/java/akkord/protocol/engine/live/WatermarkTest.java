@@ -24,6 +24,13 @@ class WatermarkTest {
     }
 
     @Test
+    void aPartitionWhoseRecordsHaveNoTimeBecomesIdle() {
+        watermark.observe(0, 500, NOW + IDLE);
+        watermark.observe(1, Watermark.NONE, NOW + IDLE);
+        assertThat(watermark.at(NOW + IDLE, 2, partition -> true)).isEqualTo(500 - LATENESS);
+    }
+
+    @Test
     void aSilentPartitionWithUnreadRecordsIsNotIdle() {
         watermark.observe(0, 500, NOW);
         watermark.observe(1, 900, NOW);

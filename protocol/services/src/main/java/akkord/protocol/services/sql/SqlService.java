@@ -53,6 +53,7 @@ public final class SqlService {
     private final EnginePool subscriptions;
 
     private final EnginePool namedPool;
+    private final EnginePool isolatedPool;
     private final NamedQueries named;
 
     /** Kept here because engine processes come and go. */
@@ -79,17 +80,23 @@ public final class SqlService {
                 0,
                 new EnginePool.Size(
                         1, settings.live().namedMax(), settings.live().namedMax(), "akkord.sql.live.named-max"));
+        isolatedPool = pool(
+                "isolated",
+                0,
+                new EnginePool.Size(settings.runningMax(), 1, settings.live().namedMax(), "akkord.sql.running-max"));
         named = new NamedQueries(new LiveContext(
                 context.system(),
                 context.nodeId(),
                 context.metadata(),
+                context.configs(),
                 context.creation(),
                 settings,
                 context::rights,
                 (caller, bytes) -> context.quotas().use(caller, LIVE_CLIENT_ID, QuotaKind.PRODUCER_BYTE_RATE, bytes),
                 caller -> context.services().apply(Login.permanent(caller, LIVE_CLIENT_ID)),
                 (caller, statement) -> run(queries, caller, statement),
-                (caller, statement) -> run(namedPool, caller, statement)));
+                (caller, statement) -> run(namedPool, caller, statement),
+                (caller, statement) -> run(isolatedPool, caller, statement)));
         columns = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .maximumWeight(settings.rememberedColumnsBytesMax())
@@ -113,7 +120,7 @@ public final class SqlService {
     /** Ends all statements, and completes when no engine process is left. */
     public CompletionStage<?> close() {
         named.close();
-        return CompletableFuture.allOf(Stream.of(queries, subscriptions, namedPool)
+        return CompletableFuture.allOf(Stream.of(queries, subscriptions, namedPool, isolatedPool)
                 .map(pool -> pool.close().toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     }

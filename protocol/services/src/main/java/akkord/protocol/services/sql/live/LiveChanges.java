@@ -6,17 +6,19 @@ import akka.stream.javadsl.Sink;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveDefinition;
+import akkord.protocol.grpc.engine.LiveStatus;
+import akkord.protocol.grpc.engine.LiveTarget;
 import akkord.protocol.grpc.engine.RunStatement;
-import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.engine.TargetTopic;
 import akkord.protocol.grpc.v1.SqlColumn;
 import akkord.protocol.grpc.v1.SqlError;
 import akkord.protocol.grpc.v1.SqlRequest;
-import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.sql.NearestName;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, pauses, resumes and drops named live queries for one caller. Its methods block. */
@@ -50,26 +53,21 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
     }
 
     void create(LiveStatement.Create statement, SqlRequest request) throws InterruptedException {
-        Feature.LIVE_QUERIES
-                .refusalAt(context.metadata().image().featureLevel())
-                .ifPresent(refusal -> {
-                    throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, refusal.message());
-                });
+        require(Feature.LIVE_QUERIES);
         Caller owner = caller.caller();
-        context.rights().apply(owner).require(Operation.WRITE, Resource.topic(statement.topic()));
-        InternalTopics.checkChange(context.metadata().image(), statement.topic(), null);
-        LiveDefinition created = LiveDefinition.newBuilder()
-                .setId(UUID.randomUUID().toString())
-                .setSelect(statement.query().select().strip())
+        LiveDefinition.Builder definition = LiveDefinition.newBuilder()
                 .setTimeZone(request.getTimeZone())
-                .setOptions(statement.query().options())
+                .setOptions(LiveStatement.usual(context.settings().live().lateness(), true))
                 .setOutputTopic(statement.topic())
-                .setKeyColumn(statement.keyColumn())
                 .setOwner(owner.principal())
                 .setOwnerHasPassword(context.hasPassword(owner))
-                .setOwnerAddress(ByteString.copyFrom(owner.address().getAddress()))
-                .setStart(check(statement, request))
-                .build();
+                .setOwnerAddress(ByteString.copyFrom(owner.address().getAddress()));
+        LiveCheckpoint start = check(statement.name(), definition, statement.options(), statement.select());
+        if (!start.getTableKey().isEmpty()
+                || start.getMoreSourcesCount() > 0
+                || definition.getUsesSchema()
+                || !definition.getErrorsTopic().isEmpty()) require(Feature.SQL_TABLES);
+        LiveDefinition created = beginning(statement.name(), definition, start);
         store.create();
         change(statement.name(), all -> {
             LiveDefinition existing = all.get(statement.name());
@@ -81,9 +79,74 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
                 throw new SqlFailure(
                         SqlState.PROGRAM_LIMIT_EXCEEDED,
                         "the cluster already has " + all.size() + " live queries (akkord.sql.live.named-max)");
-            createOutput(statement.topic());
+            new LiveTopics(context).create(caller, created);
             return created;
         });
+    }
+
+    /** Without the option {@code start} the query goes on where it is. When this has returned, the old text writes nothing more. */
+    void alter(LiveStatement.Alter statement) throws InterruptedException {
+        require(Feature.SQL_TABLES);
+        String name = statement.name();
+        LiveDefinition before = find(name, store.definitions());
+        // The new text runs with the rights of its author.
+        LiveDefinition.Builder definition = before.toBuilder()
+                .setOwner(caller.caller().principal())
+                .setOwnerHasPassword(context.hasPassword(caller.caller()))
+                .setOwnerAddress(ByteString.copyFrom(caller.caller().address().getAddress()));
+        boolean keepsText = statement.select().isBlank();
+        LiveCheckpoint start =
+                check(name, definition, statement.options(), keepsText ? before.getSelect() : statement.select());
+        boolean goesOn = !statement.options().containsKey("start");
+        if (goesOn) {
+            LiveStatus status = store.statuses(true).get(name);
+            LiveCheckpoint at = status != null && status.getId().equals(before.getId())
+                    ? status.getCheckpoint()
+                    : before.getStart();
+            if (!at.getTopicId().equals(start.getTopicId())
+                    || !(keepsText || at.getShape().equals(start.getShape())))
+                throw new SqlFailure(
+                                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "the query cannot go on from its position, since its topics, windows or totals have changed")
+                        .withHint("Say where it begins: WITH (start = 'earliest'), 'now', or a time.");
+            definition
+                    .setVersion(before.getVersion() + 1)
+                    .setStart(before.getStart().toBuilder()
+                            .setTableKey(start.getTableKey())
+                            .clearColumns()
+                            .addAllColumns(start.getColumnsList()));
+        }
+        LiveDefinition after = goesOn ? definition.build() : beginning(name, definition, start);
+        change(name, all -> {
+            if (!find(name, all).equals(before) && !find(name, all).equals(after))
+                throw new SqlFailure(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the live query was changed meanwhile: try again");
+            new LiveTopics(context).create(caller, after);
+            return after;
+        });
+        store.writerOf(name);
+        if (!goesOn) new LiveTopics(context).deleteTotals(before);
+    }
+
+    private void require(Feature feature) {
+        feature.refusalAt(context.metadata().image().featureLevel()).ifPresent(refusal -> {
+            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, refusal.message());
+        });
+    }
+
+    /** With a new id, so that no earlier checkpoint or totals count. */
+    private LiveDefinition beginning(String name, LiveDefinition.Builder definition, LiveCheckpoint start) {
+        String id = UUID.randomUUID().toString();
+        definition
+                .setId(id)
+                .setStart(start)
+                .setStateTopic(start.getHasTotals() ? name + "-totals-" + id.substring(0, id.indexOf('-')) : "");
+        Rights rights = context.rights().apply(caller.caller());
+        if (!start.getTableKey().isEmpty()) rights.require(Operation.READ, Resource.topic(definition.getOutputTopic()));
+        if (start.getHasTotals())
+            for (Operation operation : List.of(Operation.READ, Operation.WRITE))
+                rights.require(operation, Resource.topic(definition.getStateTopic()));
+        return definition.build();
     }
 
     /** When it has returned from a pause, the query writes nothing more. */
@@ -97,7 +160,8 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
         String name = statement.name();
         Map<String, LiveDefinition> before = store.definitions();
         if (statement.mayBeMissing() && !before.containsKey(name)) return;
-        String id = find(name, before).getId();
+        LiveDefinition dropped = find(name, before);
+        String id = dropped.getId();
         change(name, all -> all.containsKey(name) && !all.get(name).getId().equals(id) ? all.get(name) : null);
         // The fenced runner fences this writer in turn, before it sees that its query is gone.
         retryIfFenced(() -> {
@@ -107,6 +171,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
             fence.put(LiveStore.STATUSES, name, null);
             fence.commit();
         });
+        new LiveTopics(context).deleteTotals(dropped);
     }
 
     /** Allowed to its owner, and to users that may alter the cluster. */
@@ -132,14 +197,38 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
         return definition;
     }
 
-    /** Has the engine bind the query, and returns where it begins. */
-    private LiveCheckpoint check(LiveStatement.Create statement, SqlRequest request) throws InterruptedException {
+    /** Puts the options and the text into the definition, has the engine bind the query, and returns where it would begin. */
+    private LiveCheckpoint check(
+            String name, LiveDefinition.Builder definition, Map<String, String> options, String select)
+            throws InterruptedException {
+        definition
+                .setSelect(select.strip())
+                .setOptions(LiveStatement.with(options, definition.getOptions()))
+                .setKeyColumn(options.getOrDefault("key", definition.getKeyColumn()))
+                .setErrorsTopic(options.getOrDefault("errors", definition.getErrorsTopic()));
+        if (options.containsKey("format")) definition.setUsesSchema("schema".equals(options.get("format")));
+        List<String> written = Stream.of(definition.getOutputTopic(), definition.getErrorsTopic())
+                .filter(topic -> !topic.isEmpty())
+                .toList();
+        for (String topic : written) {
+            context.rights().apply(caller.caller()).require(Operation.WRITE, Resource.topic(topic));
+            InternalTopics.checkChange(context.metadata().image(), topic, null);
+        }
+        LiveTarget target = new LiveTopics(context).target(name, definition.build());
+        TargetTopic errors = target.getErrors();
+        if (errors.getNeedsKeys()
+                || errors.getKeysValue() + errors.getValuesValue() > 0
+                || errors.getName().equals(definition.getOutputTopic()))
+            throw new SqlFailure(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "the topic for errors must be a topic of its own, without compaction or a required schema");
         RunStatement.Builder run = RunStatement.newBuilder()
                 .setRequest(SqlRequest.newBuilder()
-                        .setStatement(statement.query().select())
-                        .setTimeZone(request.getTimeZone())
+                        .setStatement(select)
+                        .setTimeZone(definition.getTimeZone())
                         .setDescribeOnly(true))
-                .setLive(statement.query().options())
+                .setLive(definition.getOptions())
+                .setTarget(target)
                 .setChecksReplay(true);
         LiveCheckpoint start = LiveCheckpoint.getDefaultInstance();
         for (FromEngine output : await(context.checking()
@@ -151,36 +240,23 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
                 throw new SqlFailure(
                         SqlState.of(error.getSqlstate()), error.getMessage(), error.getHint(), error.getPosition());
             if (output.getResponse().hasColumns())
-                checkColumns(statement, output.getResponse().getColumns().getColumnsList());
+                checkColumns(output.getResponse().getColumns().getColumnsList());
             if (output.hasCheckpoint()) start = output.getCheckpoint();
         }
-        if (start.getTopic().equals(statement.topic()))
+        if (Stream.concat(Stream.of(start), start.getMoreSourcesList().stream())
+                .anyMatch(source -> written.contains(source.getTopic())))
             throw new SqlFailure(
                     SqlState.INVALID_PARAMETER_VALUE, "a live query cannot write into the topic that it follows");
         return start;
     }
 
-    private static void checkColumns(LiveStatement.Create statement, List<SqlColumn> columns) {
-        LiveRunner.keyIndex(statement.keyColumn(), columns);
+    private static void checkColumns(List<SqlColumn> columns) {
         Set<String> names = new HashSet<>();
         for (SqlColumn column : columns)
             if (!names.add(column.getName()))
                 throw new SqlFailure(
                                 SqlState.AMBIGUOUS_COLUMN, "the result has two columns \"" + column.getName() + "\"")
                         .withHint("They become the fields of a JSON object. Name them with AS.");
-    }
-
-    private void createOutput(String topic) throws InterruptedException {
-        if (context.metadata().image().topic(topic).isPresent()) return;
-        try {
-            await(caller.service(Topics.class)
-                    .create(CreateTopicRequest.newBuilder()
-                            .setName(topic)
-                            .setGrowReplicas(true)
-                            .build()));
-        } catch (CallFailure refused) {
-            if (refused.code() != Status.Code.ALREADY_EXISTS) throw refused;
-        }
     }
 
     private void change(String name, Change change) throws InterruptedException {

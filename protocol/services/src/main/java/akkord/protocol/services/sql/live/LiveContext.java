@@ -8,6 +8,7 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.sql.process.SqlSettings;
 import akkord.protocol.services.topic.TopicCreation;
 import java.net.InetAddress;
@@ -20,18 +21,21 @@ import java.util.function.Function;
  * @param services the guarded services for a caller that has no connection
  * @param checking runs a statement in a process of its own
  * @param running runs it in the process that named queries share
+ * @param isolated runs a named query that has needed too much memory in a process of its own
  */
 public record LiveContext(
         ActorSystem<?> system,
         int nodeId,
         MetadataCache metadata,
+        TopicConfigs configs,
         TopicCreation creation,
         SqlSettings settings,
         Function<Caller, Rights> rights,
         ProduceQuota quota,
         Function<Caller, CallerServices> services,
         BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> checking,
-        BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> running) {
+        BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> running,
+        BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> isolated) {
 
     /** Results are written with the node's rights, so the guard of the services does not count them. */
     @FunctionalInterface

@@ -6,17 +6,20 @@ import akkord.protocol.grpc.engine.LiveDefinition;
 import akkord.protocol.grpc.engine.LiveStatus;
 import akkord.protocol.grpc.v1.SqlColumn;
 import akkord.protocol.grpc.v1.SqlColumns;
+import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlRow;
 import akkord.protocol.grpc.v1.SqlRows;
 import akkord.protocol.grpc.v1.SqlValue;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.sql.Lexer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +52,8 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
         return columns.build();
     }
 
-    SqlRows rows(LiveStatement.Show show) throws InterruptedException {
+    /** @param notices takes a warning for each query that has left records out */
+    SqlRows rows(LiveStatement.Show show, Consumer<SqlNotice> notices) throws InterruptedException {
         Map<String, LiveDefinition> definitions = store.definitions();
         show.name().ifPresent(name -> rights.find(name, definitions));
         Map<String, LiveStatus> statuses = store.statuses(false);
@@ -59,6 +63,7 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
                     || !show.name().orElse(query.getKey()).equals(query.getKey())) continue;
             Optional<LiveStatus> status = Optional.ofNullable(statuses.get(query.getKey()))
                     .filter(own -> own.getId().equals(query.getValue().getId()));
+            status.ifPresent(own -> warn(query.getKey(), own.getCheckpoint(), notices));
             SqlRow.Builder row = SqlRow.newBuilder();
             for (Object value : values(query.getKey(), query.getValue(), status)
                     .subList(0, columns(show).getColumnsCount()))
@@ -69,6 +74,28 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
             rows.addRows(row);
         }
         return rows.build();
+    }
+
+    private static void warn(String name, LiveCheckpoint at, Consumer<SqlNotice> notices) {
+        String query = "the live query \"" + name + "\"";
+        if (late(at) > 0)
+            notices.accept(SqlNotice.newBuilder()
+                    .setRecords(late(at))
+                    .setMessage(query + " has left " + late(at)
+                            + " late records out of their windows; to wait longer: ALTER LIVE QUERY "
+                            + Lexer.quoteName(name) + " WITH (lateness = '1 minute')")
+                    .build());
+        if (!at.getLastNotice().isEmpty())
+            notices.accept(SqlNotice.newBuilder()
+                    .setMessage(query + " last reported: " + at.getLastNotice())
+                    .build());
+    }
+
+    private static long late(LiveCheckpoint at) {
+        return at.getLate()
+                + at.getMoreSourcesList().stream()
+                        .mapToLong(LiveCheckpoint::getLate)
+                        .sum();
     }
 
     private List<@Nullable Object> values(String name, LiveDefinition definition, Optional<LiveStatus> status)
@@ -89,7 +116,7 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
                 definition.getOutputTopic(),
                 lag(at),
                 at.getRows(),
-                at.getLate(),
+                late(at),
                 at.getUnreadable(),
                 error.orElse(null),
                 at.getClosedMicros() == 0 ? null : closed,
@@ -119,6 +146,11 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
             long read = Math.max(
                     log.getValue().start(), partition < at.getReadBelowCount() ? at.getReadBelow(partition) : 0);
             lag += Math.max(0, log.getValue().end() - read);
+        }
+        for (LiveCheckpoint source : at.getMoreSourcesList()) {
+            Long more = lag(source);
+            if (more == null) return null;
+            lag += more;
         }
         return lag;
     }

@@ -9,29 +9,25 @@ import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.LiveDefinition;
 import akkord.protocol.grpc.engine.LiveStatus;
 import akkord.protocol.grpc.engine.RunStatement;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
-import akkord.protocol.grpc.v1.SqlColumn;
+import akkord.protocol.grpc.v1.SqlDone;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
-import akkord.protocol.grpc.v1.SqlRow;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.services.client.CallFailure;
-import akkord.protocol.sql.JsonValues;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,20 +40,26 @@ import org.slf4j.LoggerFactory;
 final class LiveRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveRunner.class);
-    private static final JsonFactory JSON = new JsonFactory();
+
+    private static final FromEngine DONE = FromEngine.newBuilder()
+            .setResponse(SqlResponse.newBuilder().setDone(SqlDone.getDefaultInstance()))
+            .build();
     private static final long FIRST_BACKOFF_MILLIS = 250;
 
     /** A quota that is raised or removed ends a pause within this time. */
     private static final long QUOTA_CHECK_MILLIS = 1000;
-
-    /** Leaves room below the usual largest batch, although JSON repeats the column names in each record. */
-    private static final int REQUEST_BYTES = 256 << 10;
 
     private final LiveContext context;
     private final LiveStore store;
     private final String name;
     private long backoffMillis = FIRST_BACKOFF_MILLIS;
     private String error = "";
+    /** Whether the query has exceeded the memory of the process that it shared. */
+    private boolean isIsolated;
+
+    private volatile @Nullable Attempt running;
+
+    private record Attempt(LiveDefinition definition, CompletableFuture<Optional<FromEngine>> pull) {}
 
     /** For definitions of 0.3.0, which do not record it. */
     private boolean hasSeenOwner;
@@ -68,11 +70,18 @@ final class LiveRunner {
         this.name = name;
     }
 
+    /** Ends the present attempt if the query was paused, dropped or altered. A query without input would not notice that. Any thread. */
+    void check(Map<String, LiveDefinition> definitions) {
+        Attempt attempt = running;
+        if (attempt != null && !attempt.definition().equals(definitions.get(name)))
+            attempt.pull().complete(Optional.of(DONE));
+    }
+
     void run() throws InterruptedException {
         while (true) {
             try {
-                attempt();
-                return;
+                if (!attempt()) return;
+                continue;
             } catch (RuntimeException failure) {
                 String message = failure instanceof SqlFailure
                         ? failure.getMessage()
@@ -80,6 +89,7 @@ final class LiveRunner {
                 if (!String.valueOf(message).equals(error))
                     LOG.info("the live query {} was interrupted: {}", name, message);
                 error = String.valueOf(message);
+                isIsolated |= failure instanceof SqlFailure sql && sql.state() == SqlState.OUT_OF_MEMORY;
             }
             pause(backoffMillis);
             backoffMillis = Math.min(
@@ -88,11 +98,11 @@ final class LiveRunner {
         }
     }
 
-    /** Returns if the query is not to run. */
-    private void attempt() throws InterruptedException {
+    /** Returns false if the query is not to run, and true if it is to be started again. */
+    private boolean attempt() throws InterruptedException {
         LiveStore.Writer writer = store.writerOf(name);
         LiveDefinition definition = store.definitions().get(name);
-        if (definition == null || definition.getPaused()) return;
+        if (definition == null || definition.getPaused()) return false;
         LiveStatus stored = store.statuses(true).get(name);
         LiveStatus.Builder status = LiveStatus.newBuilder()
                 .setId(definition.getId())
@@ -101,7 +111,11 @@ final class LiveRunner {
                         stored != null && stored.getId().equals(definition.getId())
                                 ? stored.getCheckpoint()
                                 : definition.getStart());
-        commit(writer, status.setError(error));
+        if (stored != null && stored.getVersion() != definition.getVersion())
+            status.getCheckpointBuilder()
+                    .clearColumns()
+                    .addAllColumns(definition.getStart().getColumnsList());
+        commit(writer, status.setVersion(definition.getVersion()).setError(error));
         requireOwner(definition);
         awaitQuota(writer, definition, status);
         RunStatement.Builder statement = RunStatement.newBuilder()
@@ -109,13 +123,16 @@ final class LiveRunner {
                         .setStatement(definition.getSelect())
                         .setTimeZone(definition.getTimeZone()))
                 .setLive(definition.getOptions())
+                .setTarget(new LiveTopics(context).target(name, definition))
                 .setCheckpoint(status.getCheckpoint());
-        SinkQueueWithCancel<FromEngine> outputs = context.running()
+        SinkQueueWithCancel<FromEngine> outputs = (isIsolated ? context.isolated() : context.running())
                 .apply(context.services().apply(owner(definition)), statement)
                 .runWith(Sink.<FromEngine>queue().withAttributes(Attributes.inputBuffer(1, 1)), context.system());
         try {
             copy(outputs, writer, definition, status.setError(""));
+            return true;
         } finally {
+            running = null;
             outputs.cancel();
         }
     }
@@ -126,19 +143,21 @@ final class LiveRunner {
             LiveDefinition definition,
             LiveStatus.Builder status)
             throws InterruptedException {
-        List<SqlColumn> columns = List.of();
+
         while (true) {
-            FromEngine output = await(outputs.pull())
-                    .orElseThrow(() -> new SqlFailure(SqlState.ADMIN_SHUTDOWN, "the node is stopping"));
+            CompletableFuture<Optional<FromEngine>> pull =
+                    outputs.pull().thenApply(next -> next).toCompletableFuture();
+            running = new Attempt(definition, pull);
+            FromEngine output =
+                    await(pull).orElseThrow(() -> new SqlFailure(SqlState.ADMIN_SHUTDOWN, "the node is stopping"));
             requireOwner(definition);
             SqlResponse response = output.getResponse();
             if (response.hasError())
                 throw new SqlFailure(
                         SqlState.of(response.getError().getSqlstate()),
                         response.getError().getMessage());
-            if (response.hasColumns()) columns = response.getColumns().getColumnsList();
-            if (response.hasRows())
-                write(writer, definition, columns, response.getRows().getRowsList());
+            if (response.hasDone()) return;
+            if (output.hasWrite()) write(writer, definition, output.getWrite());
             if (output.hasCheckpoint()) {
                 commit(writer, status.setCheckpoint(output.getCheckpoint()));
                 backoffMillis = FIRST_BACKOFF_MILLIS;
@@ -179,53 +198,20 @@ final class LiveRunner {
         writer.commit();
     }
 
-    private void write(LiveStore.Writer writer, LiveDefinition definition, List<SqlColumn> columns, List<SqlRow> rows)
+    private void write(LiveStore.Writer writer, LiveDefinition definition, ProduceRequest request)
             throws InterruptedException {
-        context.rights().apply(owner(definition)).require(Operation.WRITE, Resource.topic(definition.getOutputTopic()));
-        int key = keyIndex(definition.getKeyColumn(), columns);
-        ProduceRequest.Builder request = ProduceRequest.newBuilder().setTopic(definition.getOutputTopic());
-        long bytes = 0;
-        long total = 0;
-        for (SqlRow row : rows) {
-            NewRecord.Builder record = NewRecord.newBuilder().setValue(json(columns, row));
-            if (key >= 0 && row.getValues(key).hasText())
-                record.setKey(row.getValues(key).getTextBytes());
-            if (bytes > 0 && bytes + record.getValue().size() > REQUEST_BYTES) {
-                writer.write(request);
-                request.clearRecords();
-                bytes = 0;
-            }
-            request.addRecords(record);
-            total += record.getValue().size() + record.getKey().size();
-            bytes += record.getValue().size() + record.getKey().size();
-        }
-        writer.write(request);
-        context.quota().use(owner(definition), total);
-    }
-
-    /** -1 if the records have no key. */
-    static int keyIndex(String keyColumn, List<SqlColumn> columns) {
-        if (keyColumn.isEmpty()) return -1;
-        for (int i = 0; i < columns.size(); i++) if (columns.get(i).getName().equalsIgnoreCase(keyColumn)) return i;
-        throw new SqlFailure(SqlState.UNDEFINED_COLUMN, "the key \"" + keyColumn + "\" is not a column of the result");
-    }
-
-    private static ByteString json(List<SqlColumn> columns, SqlRow row) {
-        ByteString.Output bytes = ByteString.newOutput();
-        try (JsonGenerator json = JSON.createGenerator(bytes)) {
-            json.writeStartObject();
-            for (int i = 0; i < columns.size(); i++) {
-                json.writeFieldName(columns.get(i).getName());
-                JsonValues.write(
-                        json,
-                        columns.get(i).getType(),
-                        row.getValues(i).hasText() ? row.getValues(i).getText() : null);
-            }
-            json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return bytes.toByteString();
+        if (!List.of(definition.getOutputTopic(), definition.getErrorsTopic(), definition.getStateTopic())
+                .contains(request.getTopic()))
+            throw new SqlFailure(SqlState.INTERNAL_ERROR, "the engine has sent records for another topic");
+        context.rights().apply(owner(definition)).require(Operation.WRITE, Resource.topic(request.getTopic()));
+        writer.write(request.toBuilder());
+        context.quota()
+                .use(
+                        owner(definition),
+                        request.getRecordsList().stream()
+                                .mapToLong(record -> record.getKey().size()
+                                        + record.getValue().size())
+                                .sum());
     }
 
     private static Caller owner(LiveDefinition definition) {

@@ -25,9 +25,12 @@ public sealed interface LiveStatement {
     /** @param select the statement with blanks for all before its SELECT, so that the positions of errors hold */
     record Subscribe(String select, LiveOptions options) implements LiveStatement {}
 
-    /** @param keyColumn empty if the records have no key */
-    record Create(String name, boolean mayExist, String topic, String keyColumn, Subscribe query)
+    /** @param select as in {@link Subscribe} */
+    record Create(String name, boolean mayExist, String topic, Map<String, String> options, String select)
             implements LiveStatement {}
+
+    /** @param select blank to keep the text */
+    record Alter(String name, Map<String, String> options, String select) implements LiveStatement {}
 
     record Pause(String name) implements LiveStatement {}
 
@@ -42,8 +45,11 @@ public sealed interface LiveStatement {
     static Optional<LiveStatement> parse(String statement, Duration lateness) {
         Tokens in = new Tokens(statement);
         LiveStatement parsed;
-        if (in.accept("subscribe")) parsed = query(in, options(in, "lateness", "idle", "start"), lateness, "now");
-        else if (in.accept("create", "live", "query")) parsed = create(in, lateness);
+        if (in.accept("subscribe")) {
+            LiveOptions options = with(options(in, "lateness", "idle", "start"), usual(lateness, false));
+            parsed = new Subscribe(select(in), options);
+        } else if (in.accept("alter", "live", "query")) parsed = alter(in);
+        else if (in.accept("create", "live", "query")) parsed = create(in);
         else if (in.accept("pause", "live", "query")) parsed = new Pause(in.name());
         else if (in.accept("resume", "live", "query")) parsed = new Resume(in.name());
         else if (in.accept("drop", "live", "query", "if", "exists")) parsed = new Drop(in.name(), true);
@@ -55,7 +61,7 @@ public sealed interface LiveStatement {
         return Optional.of(parsed);
     }
 
-    private static Create create(Tokens in, Duration lateness) {
+    private static Create create(Tokens in) {
         boolean mayExist = in.accept("if", "not", "exists");
         String name = in.name();
         if (!name.matches("[\\w.-]{1,200}"))
@@ -64,14 +70,24 @@ public sealed interface LiveStatement {
                     "a live query's name has up to 200 letters, digits, '.', '_' and '-'");
         StringBuilder topic = new StringBuilder(in.accept("into") ? in.name() : name);
         while (in.accept(".")) topic.append('.').append(in.name());
-        Map<String, String> options = options(in, "lateness", "idle", "start", "key");
+        Map<String, String> options = namedOptions(in);
         in.expect("as");
-        return new Create(
-                name,
-                mayExist,
-                topic.toString(),
-                options.getOrDefault("key", ""),
-                query(in, options, lateness, "earliest"));
+        return new Create(name, mayExist, topic.toString(), options, select(in));
+    }
+
+    private static Alter alter(Tokens in) {
+        String name = in.name();
+        Map<String, String> options = namedOptions(in);
+        if (options.isEmpty() || !in.atEnd()) in.expect("as");
+        if (options.isEmpty() && in.atEnd()) throw in.syntaxError(in.peek(0));
+        return new Alter(name, options, select(in));
+    }
+
+    private static Map<String, String> namedOptions(Tokens in) {
+        Map<String, String> options = options(in, "lateness", "idle", "start", "key", "errors", "format");
+        if (!List.of("json", "schema").contains(options.getOrDefault("format", "json")))
+            throw new SqlFailure(SqlState.INVALID_PARAMETER_VALUE, "the option format is 'json' or 'schema'");
+        return options;
     }
 
     private static Map<String, String> options(Tokens in, String... known) {
@@ -91,20 +107,52 @@ public sealed interface LiveStatement {
         return options;
     }
 
-    private static Subscribe query(Tokens in, Map<String, String> options, Duration usualLateness, String usualStart) {
-        String start = options.getOrDefault("start", usualStart);
-        if (!List.of("now", "earliest").contains(start))
-            throw new SqlFailure(
-                    SqlState.INVALID_PARAMETER_VALUE, "the option start is 'now' or 'earliest', not '" + start + "'");
-        long lateness = millis(options, "lateness", usualLateness.toMillis());
+    private static String select(Tokens in) {
         Lexer.Statement select = in.rest();
-        return new Subscribe(
-                " ".repeat(in.sql().codePointCount(0, select.start())) + select.text(),
-                LiveOptions.newBuilder()
-                        .setLatenessMs(lateness)
-                        .setIdleMs(millis(options, "idle", Math.max(lateness, IDLE_MIN.toMillis())))
-                        .setFromEarliest(start.equals("earliest"))
-                        .build());
+        return " ".repeat(in.sql().codePointCount(0, select.start())) + select.text();
+    }
+
+    static LiveOptions usual(Duration lateness, boolean fromEarliest) {
+        return LiveOptions.newBuilder()
+                .setLatenessMs(lateness.toMillis())
+                .setIdleMs(Math.max(lateness.toMillis(), IDLE_MIN.toMillis()))
+                .setFromEarliest(fromEarliest)
+                .build();
+    }
+
+    /** The options about time, changed as a statement says. */
+    static LiveOptions with(Map<String, String> options, LiveOptions before) {
+        long lateness = millis(options, "lateness", before.getLatenessMs());
+        LiveOptions.Builder after = before.toBuilder()
+                .setLatenessMs(lateness)
+                .setIdleMs(millis(
+                        options,
+                        "idle",
+                        options.containsKey("lateness")
+                                ? Math.max(lateness, IDLE_MIN.toMillis())
+                                : before.getIdleMs()));
+        String start = options.get("start");
+        if (start == null) return after.build();
+        try {
+            long timestamp = List.of("now", "earliest").contains(start)
+                    ? 0
+                    : Math.max(
+                            1, java.time.OffsetDateTime.parse(start).toInstant().toEpochMilli());
+            if (timestamp <= System.currentTimeMillis())
+                return after.setFromEarliest(start.equals("earliest"))
+                        .setFromTimestampMs(timestamp)
+                        .build();
+        } catch (java.time.DateTimeException | ArithmeticException notATime) {
+            throw invalidStart(start);
+        }
+        throw invalidStart(start);
+    }
+
+    private static SqlFailure invalidStart(String start) {
+        return new SqlFailure(
+                SqlState.INVALID_PARAMETER_VALUE,
+                "the option start is 'now', 'earliest' or a past time such as '2026-03-01T12:00:00Z', not '" + start
+                        + "'");
     }
 
     private static long millis(Map<String, String> options, String name, long otherwise) {

@@ -2,8 +2,10 @@ package akkord.protocol.services.sql.live;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
+import akkord.protocol.grpc.engine.LiveDefinition;
 import akkord.protocol.grpc.v1.SqlColumns;
 import akkord.protocol.grpc.v1.SqlDone;
+import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.SqlRows;
@@ -14,7 +16,7 @@ import akkord.protocol.sql.SqlState;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -30,13 +32,13 @@ public final class NamedQueries {
     private static final int THREADS = 3;
     private static final int THREAD_IDLE_SECONDS = 60;
 
-    private record Running(long definitionsEnd, List<String> names) {}
+    private record Running(long definitionsEnd, Map<String, LiveDefinition> definitions) {}
 
     private final LiveContext context;
     private final LiveStore store;
     private final ThreadPoolExecutor threads;
-    private final Set<Thread> runners = ConcurrentHashMap.newKeySet();
-    private volatile Running running = new Running(0, List.of());
+    private final Map<Thread, LiveRunner> runners = new ConcurrentHashMap<>();
+    private volatile Running running = new Running(0, Map.of());
 
     public NamedQueries(LiveContext context) {
         this.context = context;
@@ -65,14 +67,13 @@ public final class NamedQueries {
     public CompletionStage<List<String>> running() {
         return blocking(() -> {
             long end = store.definitionsEnd();
-            if (end != running.definitionsEnd())
-                running = new Running(
-                        end,
-                        store.definitions().entrySet().stream()
-                                .filter(query -> !query.getValue().getPaused())
-                                .map(query -> query.getKey())
-                                .toList());
-            return running.names();
+            if (end != running.definitionsEnd()) running = new Running(end, store.definitions());
+            Map<String, LiveDefinition> definitions = running.definitions();
+            runners.values().forEach(runner -> runner.check(definitions));
+            return definitions.entrySet().stream()
+                    .filter(query -> !query.getValue().getPaused())
+                    .map(Map.Entry::getKey)
+                    .toList();
         });
     }
 
@@ -82,10 +83,11 @@ public final class NamedQueries {
      * @param whenEnded called when the query is paused, dropped or stopped
      */
     public Runnable start(String name, Runnable whenEnded) {
+        LiveRunner runner = new LiveRunner(context, store, name);
         Thread thread = new Thread(
                 () -> {
                     try {
-                        if (!threads.isShutdown()) new LiveRunner(context, store, name).run();
+                        if (!threads.isShutdown()) runner.run();
                     } catch (InterruptedException stopped) {
                         Thread.currentThread().interrupt();
                     } finally {
@@ -95,14 +97,14 @@ public final class NamedQueries {
                 },
                 "akkord-live-" + name);
         thread.setDaemon(true);
-        runners.add(thread);
+        runners.put(thread, runner);
         thread.start();
         return thread::interrupt;
     }
 
     public void close() {
         threads.shutdown();
-        runners.forEach(Thread::interrupt);
+        runners.keySet().forEach(Thread::interrupt);
     }
 
     private List<SqlResponse> responses(LiveStatement statement, SqlRequest request, CallerServices caller)
@@ -116,9 +118,12 @@ public final class NamedQueries {
         SqlDone.Builder done = SqlDone.newBuilder();
         if (request.getDescribeOnly()) done.setCommand("DESCRIBE");
         else if (statement instanceof LiveStatement.Show show) {
-            SqlRows rows = new LiveListing(context, store, changes).rows(show);
+            List<SqlNotice> notices = new ArrayList<>();
+            SqlRows rows = new LiveListing(context, store, changes).rows(show, notices::add);
             if (rows.getRowsCount() > 0)
                 responses.add(SqlResponse.newBuilder().setRows(rows).build());
+            notices.forEach(notice ->
+                    responses.add(SqlResponse.newBuilder().setNotice(notice).build()));
             done.setCommand("SELECT").setRows(rows.getRowsCount());
         } else done.setCommand(change(statement, request, changes) + " LIVE QUERY");
         responses.add(SqlResponse.newBuilder().setDone(done).build());
@@ -130,6 +135,10 @@ public final class NamedQueries {
         if (statement instanceof LiveStatement.Create create) {
             changes.create(create, request);
             return "CREATE";
+        }
+        if (statement instanceof LiveStatement.Alter alter) {
+            changes.alter(alter);
+            return "ALTER";
         }
         if (statement instanceof LiveStatement.Pause pause) {
             changes.setPaused(pause.name(), true);

@@ -18,10 +18,12 @@ import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -50,6 +52,12 @@ public final class EngineProcess {
 
         /** The process has ended. */
         void lost(SqlFailure why);
+
+        /** For how many nanoseconds the statement has computed without a message; 0 while it waits for the node. Takes no lock. */
+        long busyNanos();
+
+        /** Asks the statement to end. */
+        void stop(SqlFailure why);
     }
 
     private final EngineCommand command;
@@ -61,6 +69,9 @@ public final class EngineProcess {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Map<Integer, Session> sessions = new HashMap<>();
     private int lastSession;
+    /** Only for the writing thread. */
+    private long stoppedAtBytes;
+
     private @Nullable Process process;
     private @Nullable SqlFailure end;
 
@@ -196,7 +207,7 @@ public final class EngineProcess {
                 }
                 if (System.nanoTime() - watchedNanos < TimeUnit.MILLISECONDS.toNanos(BUSY_WATCH_MILLIS)) continue;
                 watchedNanos = System.nanoTime();
-                if (residentBytes(started) > command.settings().memoryBytesMax()) kill(outOfMemory());
+                watchMemory(residentBytes(started));
             }
         } catch (IOException | InterruptedException broken) {
             // The reading thread reports the end of the process.
@@ -204,8 +215,31 @@ public final class EngineProcess {
         }
     }
 
+    /** Of several statements, the one that is computing while the memory runs short is stopped, so that the others can go on. */
+    private void watchMemory(long bytes) {
+        long bytesMax = command.settings().memoryBytesMax();
+        stoppedAtBytes = Math.min(stoppedAtBytes, bytes);
+        if (bytes <= bytesMax && (bytes < bytesMax / 4 * 3 || bytes < stoppedAtBytes + bytesMax / 16)) return;
+        List<Session> open;
+        synchronized (this) {
+            open = List.copyOf(sessions.values());
+        }
+        Optional<Session> busiest = open.stream()
+                .filter(session -> open.size() > 1 && session.busyNanos() > 0)
+                .max(Comparator.comparingLong(Session::busyNanos));
+        busiest.ifPresent(session -> session.stop(outOfMemory()));
+        if (busiest.isPresent()) stoppedAtBytes = bytes;
+        if (bytes > bytesMax)
+            kill(
+                    busiest.isEmpty()
+                            ? outOfMemory()
+                            : new SqlFailure(
+                                    SqlState.SYSTEM_ERROR,
+                                    "the SQL engine's process was ended, because another statement in it needed too much memory"));
+    }
+
     private synchronized boolean isBusy() {
-        return !sessions.isEmpty();
+        return sessions.values().stream().anyMatch(session -> sessions.size() == 1 || session.busyNanos() > 0);
     }
 
     /**

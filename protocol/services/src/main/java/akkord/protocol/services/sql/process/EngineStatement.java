@@ -57,6 +57,9 @@ public final class EngineStatement implements EngineProcess.Session {
     /** Whether the process has sent anything since the time limit was last checked. */
     private boolean hasProgressed;
 
+    private volatile boolean isWaiting;
+    private volatile long heardNanos = System.nanoTime();
+
     private EngineStatement(EnginePool pool, RunStatement run, EngineCalls calls, MemoryBudget budget) {
         this.pool = pool;
         this.run = run;
@@ -124,9 +127,16 @@ public final class EngineStatement implements EngineProcess.Session {
         EngineProcess running = process;
         if (running == null) return;
         hasProgressed = true;
+        heardNanos = System.nanoTime();
+        isWaiting = message.getCall().hasFetch();
         if (message.hasCall()) {
             ToEngine.Builder reply = message();
-            if (!isAnswered) calls.answer(message.getCall(), result -> running.send(reply.setResult(result)));
+            if (!isAnswered)
+                calls.answer(message.getCall(), result -> {
+                    heardNanos = System.nanoTime();
+                    isWaiting = false;
+                    running.send(reply.setResult(result));
+                });
             return;
         }
         if (isLast(message)) leaveProcess();
@@ -149,7 +159,13 @@ public final class EngineStatement implements EngineProcess.Session {
         pool.release(running);
     }
 
-    private synchronized void stop(SqlFailure why) {
+    @Override
+    public long busyNanos() {
+        return isWaiting ? 0 : System.nanoTime() - heardNanos;
+    }
+
+    @Override
+    public synchronized void stop(SqlFailure why) {
         if (isAnswered) return;
         queue(FromEngine.newBuilder().setResponse(SqlErrors.response(why)).build());
         if (turn != null) turn.cancel(false);
@@ -215,7 +231,9 @@ public final class EngineStatement implements EngineProcess.Session {
     private static long weight(FromEngine message) {
         SqlResponse response = message.getResponse();
         int rows = response.getRows().getRowsCount();
-        if (rows == 0) return 0;
+        if (rows == 0)
+            return message.getWrite().getSerializedSize()
+                    + (long) VALUE_BYTES * message.getWrite().getRecordsCount();
         return response.getSerializedSize()
                 + (long) VALUE_BYTES * rows * (1 + response.getRows().getRows(0).getValuesCount());
     }

@@ -1,0 +1,259 @@
+package akkord.protocol.engine.live;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.ResultRows;
+import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.topic.Problems;
+import akkord.protocol.grpc.engine.LiveTarget;
+import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.SqlColumn;
+import akkord.protocol.grpc.v1.SqlResponse;
+import akkord.protocol.grpc.v1.SqlRow;
+import akkord.protocol.sql.Lexer;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import akkord.protocol.sql.SqlType;
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the rows of a {@link ResultTable} on: to the client of SUBSCRIBE, or as records to a named query's topic. */
+final class LiveOutput {
+    private static final DuckSession.Column TEXT = new DuckSession.Column("text", "VARCHAR");
+    /** Marks a record of a table with the query's name and a digest of the row. */
+    private static final String ROW_HEADER = "akkord-row";
+    /** A larger change of a table is written in several transactions, each of which must end within a minute. */
+    private static final int TRANSACTION_ROWS = 50_000;
+
+    private final DuckSession duck;
+    private final SessionLink link;
+    private final LivePlan plan;
+    private final LiveTarget target;
+    private final Skipped skipped;
+    private final ResultRows rows;
+    private final List<SqlColumn> columns;
+    private final Optional<ResultRecords> records;
+    private final int key;
+    private Problems counts = new Problems("");
+    private long written;
+
+    LiveOutput(
+            DuckSession duck,
+            SessionLink link,
+            LivePlan plan,
+            RunStatement statement,
+            Skipped skipped,
+            int rowBytesMax) {
+        this.duck = duck;
+        this.link = link;
+        this.plan = plan;
+        this.skipped = skipped;
+        target = statement.getTarget();
+        List<DuckSession.Column> all = new ArrayList<>(plan.columns);
+        all.addAll(Collections.nCopies(plan.tableKey.isPresent() ? 2 : plan.hasOrigin ? 1 : 0, TEXT));
+        rows = new ResultRows(all, rowBytesMax);
+        rows.skipLargeRows(
+                failure -> skipped.add(counts, -1, FetchedRecord.getDefaultInstance(), failure.getMessage()));
+        columns = rows.columns().subList(0, plan.columns.size());
+        key = target.getKeyColumn().isEmpty() ? -1 : plan.indexOf(target.getKeyColumn());
+        if (key < 0 && !target.getKeyColumn().isEmpty())
+            throw new SqlFailure(
+                    SqlState.UNDEFINED_COLUMN,
+                    "the key \"" + target.getKeyColumn() + "\" is not a column of the result");
+        records = statement.hasTarget()
+                ? Optional.of(
+                        new ResultRecords(link, target.getResults(), columns, key >= 0 || plan.tableKey.isPresent()))
+                : Optional.empty();
+    }
+
+    List<SqlColumn> columns() {
+        return columns;
+    }
+
+    /** The rows and deletes since the last call. */
+    long takeWritten() {
+        long count = written;
+        written = 0;
+        return count;
+    }
+
+    /** The results of windows. Each gets the last millisecond of its window as its timestamp. */
+    void windows(Problems problems) {
+        int order =
+                plan.hasOrigin ? columns.size() : Math.max(plan.indexOf("window_end"), plan.indexOf("window_start"));
+        read(
+                problems,
+                "FROM " + ResultTable.NAME + (order < 0 || plan.hasOwnOrder ? "" : " ORDER BY c" + order + ", rowid"),
+                row -> {
+                    NewRecord.Builder record = keyed(row);
+                    if (plan.hasOrigin) record.setTimestampMs((Long.parseLong(last(row, 1)) - 1) / 1000);
+                    write(record, row, -1, null);
+                });
+    }
+
+    /** The results of single records, with their timestamps and keys, in their order and with the tombstones between them. */
+    void rows(Problems problems, List<PartitionRecords> batch) {
+        Deque<Origin> origins = new ArrayDeque<>();
+        for (PartitionRecords part : batch.stream()
+                .sorted(Comparator.comparingInt(PartitionRecords::getPartition))
+                .toList())
+            if (plan.hasOrigin)
+                part.getRecordsList().forEach(record -> origins.add(new Origin(part.getPartition(), record)));
+        read(
+                problems,
+                "FROM " + ResultTable.NAME + (plan.hasOrigin ? " ORDER BY c" + columns.size() + ", rowid" : ""),
+                row -> {
+                    if (!plan.hasOrigin) {
+                        write(keyed(row), row, -1, null);
+                        return;
+                    }
+                    java.math.BigInteger position = new java.math.BigInteger(last(row, 1));
+                    int partition = position.shiftRight(Long.SIZE).intValue();
+                    while (origins.getFirst().partition() != partition
+                            || origins.getFirst().record().getOffset() != position.longValue())
+                        pass(origins.removeFirst());
+                    write(
+                            following(origins.getFirst().record(), keyed(row)),
+                            row,
+                            partition,
+                            origins.getFirst().record());
+                });
+        origins.forEach(this::pass);
+        records.ifPresent(ResultRecords::flush);
+    }
+
+    private record Origin(int partition, FetchedRecord record) {}
+
+    private void pass(Origin origin) {
+        if (origin.record().hasValue() || plan.readsTombstones) return;
+        NewRecord.Builder tombstone = following(origin.record(), NewRecord.newBuilder());
+        if (key >= 0 && origin.record().hasKey())
+            tombstone.setKey(origin.record().getKey());
+        if (plan.keepsKeys && tombstone.hasKey()) write(tombstone, null, origin.partition(), origin.record());
+        else
+            skipped.add(
+                    counts,
+                    origin.partition(),
+                    origin.record(),
+                    "it is a tombstone, and the results do not have its key");
+    }
+
+    private NewRecord.Builder following(FetchedRecord source, NewRecord.Builder record) {
+        if (key < 0 && source.hasKey() && records.orElseThrow().takesAnyKey()) record.setKey(source.getKey());
+        return record.setTimestampMs(source.getTimestampMs());
+    }
+
+    /** Finds the rows of a table that earlier runs have written. Other records of its topic are left alone. */
+    void loadTable(String latestRecords) {
+        String prefix = Lexer.quoteString(target.getName() + " ");
+        duck.execute(
+                "CREATE OR REPLACE TEMP TABLE __written AS SELECT _key AS __key, split_part(mark, ' ', 2) AS __digest FROM (SELECT _key, json_extract_string(_headers, '"
+                        + ROW_HEADER + "') AS mark FROM (" + latestRecords + ")) WHERE starts_with(mark, " + prefix
+                        + ")");
+    }
+
+    /** Writes the rows of a table that have changed, and tombstones for those that are gone. @param commit ends a transaction */
+    void table(Problems problems, Runnable commit) {
+        List<String> keys = plan.tableKey.orElseThrow().stream()
+                .map(i -> (SqlType.elementOf(columns.get(i).getType())
+                                .orElseThrow()
+                                .isNumber()
+                        ? "pg_json_number_text(c" + i + ")"
+                        : "CAST(c" + i + " AS VARCHAR)"))
+                .toList();
+        String keyText = keys.isEmpty()
+                ? Lexer.quoteString(target.getName())
+                : keys.size() == 1
+                        ? "coalesce(" + keys.get(0) + ", '\\N')"
+                        : "CAST(to_json([" + String.join(", ", keys) + "]) AS VARCHAR)";
+        duck.execute("CREATE OR REPLACE TEMP TABLE __now AS SELECT *, " + keyText
+                + " AS __key, left(md5(CAST(r AS VARCHAR)), 16) AS __digest FROM " + ResultTable.NAME + " r");
+        String repeated = duck.value("SELECT __key FROM __now GROUP BY 1 HAVING count(*) > 1 LIMIT 1");
+        if (repeated != null)
+            throw new SqlFailure(
+                    SqlState.CARDINALITY_VIOLATION,
+                    "several rows of the table have the key "
+                            + com.google.common.base.Ascii.truncate(repeated, 100, "...")
+                            + ": ALTER LIVE QUERY can name another");
+        Consumer<Long> mayCommit = count -> {
+            if (count % TRANSACTION_ROWS != 0) return;
+            records.orElseThrow().flush();
+            commit.run();
+        };
+        java.util.concurrent.atomic.AtomicLong changes = new java.util.concurrent.atomic.AtomicLong();
+        read(problems, "FROM __now ANTI JOIN __written USING (__key, __digest)", row -> {
+            write(
+                    NewRecord.newBuilder()
+                            .setKey(ByteString.copyFromUtf8(last(row, 2)))
+                            .addHeaders(Skipped.header(ROW_HEADER, target.getName() + " " + last(row, 1))),
+                    row,
+                    -1,
+                    null);
+            mayCommit.accept(changes.incrementAndGet());
+        });
+        duck.query("SELECT __key FROM __written ANTI JOIN __now USING (__key)", row -> {
+            write(NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(row.getString(1))), null, -1, null);
+            mayCommit.accept(changes.incrementAndGet());
+        });
+        records.orElseThrow().flush();
+        duck.execute("CREATE OR REPLACE TEMP TABLE __written AS SELECT __key, __digest FROM __now");
+    }
+
+    /** The column by which SQL can look a table's rows up; {@code _key} if the key is not one column's plain text. */
+    String lookupColumn() {
+        List<Integer> keys = plan.tableKey.orElseThrow();
+        return keys.size() == 1 && columns.get(keys.get(0)).getType().matches("text|int.|numeric|uuid|date")
+                ? columns.get(keys.get(0)).getName()
+                : "_key";
+    }
+
+    private void read(Problems problems, String sql, Consumer<SqlRow> asRecord) {
+        counts = problems;
+        if (records.isEmpty())
+            written += rows.read(
+                    duck, sql, batch -> link.respond(SqlResponse.newBuilder().setRows(batch)));
+        else {
+            rows.read(duck, sql, batch -> batch.getRowsList().forEach(asRecord));
+            records.get().flush();
+        }
+    }
+
+    private NewRecord.Builder keyed(SqlRow row) {
+        NewRecord.Builder record = NewRecord.newBuilder();
+        return key >= 0 && row.getValues(key).hasText()
+                ? record.setKey(row.getValues(key).getTextBytes())
+                : record;
+    }
+
+    private static String last(SqlRow row, int fromTheEnd) {
+        return row.getValues(row.getValuesCount() - fromTheEnd).getText();
+    }
+
+    private void write(NewRecord.Builder record, @Nullable SqlRow row, int partition, @Nullable FetchedRecord source) {
+        Optional<String> refusal = records.orElseThrow().write(record, row, partition);
+        if (refusal.isEmpty()) written++;
+        else
+            skipped.add(
+                    counts,
+                    partition,
+                    source != null
+                            ? source
+                            : FetchedRecord.newBuilder()
+                                    .setValue(
+                                            row == null
+                                                    ? ByteString.EMPTY
+                                                    : records.get().json(row, true))
+                                    .build(),
+                    refusal.get());
+    }
+}

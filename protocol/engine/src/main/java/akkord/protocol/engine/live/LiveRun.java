@@ -1,0 +1,356 @@
+package akkord.protocol.engine.live;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.plan.WindowCall;
+import akkord.protocol.engine.topic.Problems;
+import akkord.protocol.grpc.engine.FromEngine;
+import akkord.protocol.grpc.engine.LiveCheckpoint;
+import akkord.protocol.grpc.engine.LiveOptions;
+import akkord.protocol.grpc.engine.LiveTarget;
+import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.SqlNotice;
+import akkord.protocol.grpc.v1.SqlResponse;
+import com.google.common.base.Suppliers;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Runs one plan of a live query. Each step reads a batch of one source, sends the rows that are final, and then a checkpoint. A run
+ * first reads the records of the open windows again, and sends exactly the rows that came after its checkpoint.
+ */
+final class LiveRun {
+    /** How often a busy query sends notices, seeks new partitions, and sends a checkpoint although it has no rows. */
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** How long a query without input waits for records at a time. */
+    private static final long QUIET_MILLIS = 10_000;
+    /** A table is computed again after so many times as long as that took, which leaves time for reading. */
+    private static final int REFRESH_PAUSE = 2;
+
+    private static final long UNSAVED_MAX = 100_000;
+
+    private final DuckSession duck;
+    private final SessionLink link;
+    private final LivePlan plan;
+    private final LiveTarget target;
+    private final LiveOutput output;
+    private final Skipped skipped;
+    private final List<Reader> readers = new ArrayList<>();
+    /** By topic: what has not yet been sent as notices. */
+    private final Map<String, Problems> unreported = new LinkedHashMap<>();
+    /** The state after the last whole step. */
+    private final LiveCheckpoint.Builder checkpoint;
+
+    private LiveCheckpoint sent;
+    private Set<String> failingGroups = Set.of();
+    private boolean isTableStale = true;
+    private boolean hasUncommitted;
+    private long refreshNanos = System.nanoTime();
+    private long reportedNanos = System.nanoTime() - REPORT_NANOS;
+
+    LiveRun(
+            DuckSession duck,
+            SessionLink link,
+            LivePlan plan,
+            RunStatement statement,
+            LiveOutput output,
+            Skipped skipped,
+            LiveCheckpoint from) {
+        this.duck = duck;
+        this.link = link;
+        this.plan = plan;
+        this.output = output;
+        this.skipped = skipped;
+        target = statement.getTarget();
+        sent = from;
+        checkpoint = from.toBuilder();
+        for (LivePlan.Source source : plan.sources)
+            readers.add(new Reader(
+                    source,
+                    readers.isEmpty() ? checkpoint : checkpoint.getMoreSourcesBuilder(readers.size() - 1),
+                    statement.getLive()));
+    }
+
+    /** Returns the checkpoint from which the next plan goes on. */
+    LiveCheckpoint untilColumnsChange() {
+        try {
+            catchUpLatest();
+            readers.forEach(Reader::replay);
+            send();
+            while (true) {
+                boolean isIdle = true;
+                for (Reader reader : readers) {
+                    isIdle &= !reader.step();
+                    if (plan.tableKey.isEmpty()) endStep();
+                    reader.progress.ifPresent(WindowProgress::dropClosed);
+                }
+                if (plan.tableKey.isPresent()) refreshTable(isIdle);
+                if (isIdle) awaitWork();
+            }
+        } catch (BatchTable.ColumnsChanged changed) {
+            notices();
+            return plan.tableKey.isPresent() ? sent : checkpoint.build();
+        }
+    }
+
+    private void awaitWork() {
+        long millis = QUIET_MILLIS;
+        for (Reader reader : readers)
+            millis = Math.min(
+                    millis,
+                    reader.progress.map(WindowProgress::quietTime).orElse(Long.MAX_VALUE) / 1000 - Feed.BATCH_MILLIS);
+        if (millis <= 0) return;
+        boolean hasAdvanced = !checkpoint.getReadBelowList().equals(sent.getReadBelowList())
+                || !checkpoint.getMoreSourcesList().equals(sent.getMoreSourcesList());
+        if (hasAdvanced || !unreported.isEmpty()) report();
+        Feed.awaitRecords(
+                link,
+                Stream.concat(
+                                readers.stream().map(reader -> reader.feed),
+                                plan.latest.stream().map(LatestTable::feed).filter(feed -> plan.tableKey.isPresent()))
+                        .toList(),
+                millis);
+        if (plan.tableKey.isEmpty()) catchUpLatest();
+        else
+            link.pause(
+                    Math.max(Feed.BATCH_MILLIS / 4, TimeUnit.NANOSECONDS.toMillis(refreshNanos - System.nanoTime())));
+    }
+
+    private void catchUpLatest() {
+        for (LatestTable table : plan.latest) {
+            Problems found = new Problems(table.topic().name());
+            isTableStale |= table.catchUp(plan.result, found, skipped);
+            remark(found);
+        }
+    }
+
+    /** A table's checkpoint is sent only here, since it must follow the totals that it belongs to. */
+    private void refreshTable(boolean isIdle) {
+        if (!isIdle
+                && System.nanoTime() - refreshNanos < 0
+                && plan.totals.map(Totals::unsaved).orElse(0L) < UNSAVED_MAX) return;
+        catchUpLatest();
+        if (readers.isEmpty())
+            checkpoint
+                    .clearReadBelow()
+                    .addAllReadBelow(plan.latest.get(0).feed().positions());
+        if (isTableStale) {
+            long started = System.nanoTime();
+            Problems found = new Problems(checkpoint.getTopic());
+            computeGroups(found);
+            plan.totals.ifPresent(
+                    totals -> totals.save(new RecordBuffer(link, target.getStateTopic(), RecordBuffer.REQUEST_BYTES)));
+            output.table(found, this::send);
+            count(found);
+            isTableStale = false;
+            hasUncommitted = true;
+            refreshNanos = System.nanoTime() + REFRESH_PAUSE * (System.nanoTime() - started);
+        }
+        endStep();
+    }
+
+    private void computeGroups(Problems found) {
+        Map<String, String> failing = plan.result.computeGroups();
+        failing.forEach((group, reason) -> {
+            if (!failingGroups.contains(group))
+                skipped.add(found, -1, FetchedRecord.getDefaultInstance(), "the result of its group failed: " + reason);
+        });
+        if (plan.tableKey.isPresent()) failingGroups = failing.keySet();
+    }
+
+    private void endStep() {
+        long written = output.takeWritten();
+        checkpoint.setRows(checkpoint.getRows() + written);
+        hasUncommitted |= skipped.flush() || written > 0;
+        if (System.nanoTime() - reportedNanos > REPORT_NANOS) report();
+        else if (hasUncommitted) send();
+    }
+
+    private void report() {
+        notices();
+        reportedNanos = System.nanoTime();
+        // Time passes also for a query without input, which is no reason for a transaction.
+        if (hasUncommitted
+                || !checkpoint
+                        .clone()
+                        .setClosedMicros(sent.getClosedMicros())
+                        .build()
+                        .equals(sent)) send();
+    }
+
+    private void send() {
+        sent = checkpoint.clearColumns().addAllColumns(plan.topicColumns()).build();
+        link.send(FromEngine.newBuilder().setCheckpoint(sent));
+        hasUncommitted = false;
+    }
+
+    private void notices() {
+        for (SqlNotice notice : Stream.concat(
+                        duck.takeNotices().stream(),
+                        unreported.values().stream().flatMap(problems -> problems.notices().stream()))
+                .toList()) {
+            link.respond(SqlResponse.newBuilder().setNotice(notice));
+            checkpoint.setLastNotice(notice.getMessage());
+        }
+        unreported.clear();
+    }
+
+    private void count(Problems found) {
+        checkpoint.setUnreadable(checkpoint.getUnreadable() + found.records());
+        remark(found);
+    }
+
+    private void remark(Problems found) {
+        if (found.records() > 0)
+            unreported.computeIfAbsent(found.topic(), Problems::new).addAll(found);
+    }
+
+    /** Follows one source. */
+    private final class Reader {
+        private final LivePlan.Source source;
+        private final LiveCheckpoint.Builder position;
+        private final Feed feed;
+        private final Optional<WindowProgress> progress;
+        private long refreshedNanos = System.nanoTime();
+
+        Reader(LivePlan.Source source, LiveCheckpoint.Builder position, LiveOptions options) {
+            this.source = source;
+            this.position = position;
+            feed = new Feed(link, position.getTopic(), position.getTopicId(), position.getReplayFromList());
+            progress = source.windows()
+                    .map(windows ->
+                            new WindowProgress(duck, windows, source.batch().name(), options, position.build()));
+        }
+
+        void replay() {
+            while (!feed.refresh()) continue;
+            while (!feed.hasReached(position.getReadBelowList())) {
+                List<PartitionRecords> batch = feed.nextBelow(position.getReadBelowList());
+                if (!batch.isEmpty())
+                    plan.result.bisect(
+                            batch, part -> take(part, Optional.empty()), (partition, record, reason) -> refreshIfDue());
+            }
+            progress.ifPresent(windows -> feed.countMissing(position.getReplayRecords() - windows.replayRecords()));
+        }
+
+        /** Returns whether it has read anything. */
+        boolean step() {
+            refreshIfDue();
+            long before = feed.offsetsRead();
+            List<PartitionRecords> batch = feed.next(
+                    partition ->
+                            progress.map(windows -> windows.newest(partition)).orElse(0L),
+                    Math.max(1, Feed.BATCH_MILLIS / readers.size()));
+            Problems found = new Problems(position.getTopic());
+            if (!batch.isEmpty()) read(batch, found);
+            progress.ifPresent(windows -> windows.close(feed, () -> {
+                catchUpLatest();
+                computeGroups(found);
+                output.windows(found);
+            }));
+            found.add("been deleted or compacted away while the query still needed them", feed.takeDeleted());
+            count(found);
+            long late = position.getLate();
+            position.clearReadBelow()
+                    .addAllReadBelow(feed.positions())
+                    .clearReplayFrom()
+                    .addAllReplayFrom(feed.positions());
+            progress.ifPresent(windows -> windows.addTo(position));
+            remark("come too late for a window (the option lateness)", position.getLate() - late);
+            return feed.offsetsRead() > before;
+        }
+
+        private void read(List<PartitionRecords> batch, Problems found) {
+            boolean isPlain = progress.isEmpty() && plan.totals.isEmpty();
+            if (progress.isEmpty()) catchUpLatest();
+            if (isPlain) plan.result.clear();
+            List<PartitionRecords> rows = !isPlain || plan.readsTombstones
+                    ? batch
+                    : batch.stream().map(LiveRun::withoutTombstones).toList();
+            plan.result.bisect(rows, part -> take(part, Optional.of(found)), (partition, record, reason) -> {
+                // What fails without any record is no record's fault.
+                if (found.records() == 0) take(List.of(), Optional.empty());
+                skipped.add(found, partition, record, reason);
+                refreshIfDue();
+            });
+            if (isPlain) output.rows(found, batch);
+            if (readers.size() > 1) source.batch().load(List.of());
+            isTableStale = true;
+        }
+
+        /** If it fails, it has had no effect. @param found empty for a replay */
+        private void take(List<PartitionRecords> records, Optional<Problems> found) {
+            Problems misfits = source.batch().load(records);
+            source.probe().ifPresent(query -> duck.execute("CREATE OR REPLACE TEMP TABLE __probe AS " + query));
+            if (progress.isPresent()) progress.get().add(found.map(counts -> reports(records, counts)));
+            else if (plan.totals.isPresent()) plan.totals.get().add();
+            else plan.result.add();
+            found.ifPresent(counts -> counts.addAll(misfits));
+        }
+
+        private WindowProgress.Reports reports(List<PartitionRecords> records, Problems found) {
+            Supplier<Map<String, FetchedRecord>> byPosition = Suppliers.memoize(() -> {
+                Map<String, FetchedRecord> all = new HashMap<>();
+                for (PartitionRecords part : records)
+                    part.getRecordsList()
+                            .forEach(record -> all.put(part.getPartition() + "/" + record.getOffset(), record));
+                return all;
+            });
+            return new WindowProgress.Reports() {
+                @Override
+                public void untimed(long rows) {
+                    found.add(
+                            "no valid time for the window, or one that is more than an hour ahead, and so no window",
+                            rows);
+                }
+
+                @Override
+                public void inSeconds(long rows) {
+                    remark(WindowCall.SECONDS, rows);
+                }
+
+                @Override
+                public void dropped(int partition, long offset, String reason) {
+                    if (skipped.isWritten())
+                        skipped.write(
+                                found.topic(),
+                                partition,
+                                Objects.requireNonNull(byPosition.get().get(partition + "/" + offset)),
+                                reason);
+                }
+            };
+        }
+
+        private void remark(String what, long records) {
+            if (records > 0)
+                unreported.computeIfAbsent(position.getTopic(), Problems::new).add(what, records);
+        }
+
+        /** Also shows the node that a long step is alive. */
+        private void refreshIfDue() {
+            if (System.nanoTime() - refreshedNanos < REPORT_NANOS) return;
+            feed.refresh();
+            refreshedNanos = System.nanoTime();
+        }
+    }
+
+    private static PartitionRecords withoutTombstones(PartitionRecords part) {
+        return part.toBuilder()
+                .clearRecords()
+                .addAllRecords(part.getRecordsList().stream()
+                        .filter(FetchedRecord::hasValue)
+                        .toList())
+                .build();
+    }
+}

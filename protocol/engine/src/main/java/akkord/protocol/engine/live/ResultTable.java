@@ -1,0 +1,129 @@
+package akkord.protocol.engine.live;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.plan.Planner;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.sql.SqlFailure;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Computes a live query's rows into a temporary table, so that none has left when the query fails for one record or group. */
+final class ResultTable {
+    static final String NAME = "__result";
+
+    private final DuckSession duck;
+    private final Planner planner;
+    private final String into;
+    private final String sql;
+    /** A query for the hashes of all groups, and the live query for only those in {@code __groups}. Empty if it has no groups. */
+    private final Optional<String> hashes;
+
+    private final String ofSomeGroups;
+
+    /** Its columns are c0, c1 and so on. @param grouping the innermost SELECTs that aggregate; their WHERE is changed */
+    ResultTable(Selects selects, Planner planner, ObjectNode query, List<ObjectNode> grouping) {
+        duck = selects.duck();
+        this.planner = planner;
+        sql = duck.print(query);
+        into = " AS result("
+                + IntStream.range(0, duck.describe(sql).size())
+                        .mapToObj(i -> "c" + i)
+                        .collect(Collectors.joining(", ")) + ")";
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + NAME + " AS FROM (" + sql + ")" + into + " LIMIT 0");
+        StringJoiner all = new StringJoiner(" UNION ALL ");
+        for (ObjectNode select : grouping) {
+            String hash = "hash(" + selects.list(selects.groupKeys(select)) + ")";
+            all.add("SELECT " + hash + " AS __hash" + selects.rowsOf(select));
+            String where =
+                    select.hasNonNull("where_clause") ? duck.printExpression(select.path("where_clause")) : "true";
+            select.set(
+                    "where_clause", duck.parseExpression(where + " AND " + hash + " IN (SELECT __hash FROM __groups)"));
+        }
+        hashes = grouping.isEmpty() ? Optional.empty() : selects.ifValid("SELECT DISTINCT __hash FROM (" + all + ")");
+        ofSomeGroups = duck.print(query);
+    }
+
+    /** The reason, if the work has failed for the values that it met. Other failures are thrown. */
+    Optional<String> attempt(Runnable work) {
+        try {
+            work.run();
+            return Optional.empty();
+        } catch (DuckSession.Failed failed) {
+            SqlFailure failure = planner.explain(failed);
+            if (!failure.state().code().matches("2[12].*")) throw failed;
+            return Optional.of(failure.getMessage());
+        }
+    }
+
+    void clear() {
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + NAME + " AS FROM " + NAME + " LIMIT 0");
+    }
+
+    /** Adds the query's rows, or none if it fails. */
+    void add() {
+        duck.execute("INSERT INTO " + NAME + " " + sql);
+    }
+
+    /** Replaces the rows. Leaves out the groups for which the query fails, such as by a division by zero, and returns their reasons by their hashes. */
+    Map<String, String> computeGroups() {
+        Map<String, String> failed = new HashMap<>();
+        clear();
+        if (hashes.isEmpty()) add();
+        else if (attempt(this::add).isPresent()) {
+            duck.execute("CREATE OR REPLACE TEMP TABLE __hashes AS " + hashes.get());
+            findFailing(0, Long.parseLong(String.valueOf(duck.value("SELECT count(*) FROM __hashes"))), failed);
+            computeFor(failed.isEmpty() ? "true" : "__hash NOT IN (" + String.join(", ", failed.keySet()) + ")");
+        }
+        return failed;
+    }
+
+    private void findFailing(long from, long below, Map<String, String> failed) {
+        Optional<String> reason = attempt(() -> computeFor("rowid >= " + from + " AND rowid < " + below));
+        if (reason.isEmpty() || below == from) return;
+        if (below - from == 1) failed.put(String.valueOf(duck.value("SELECT __hash FROM __groups")), reason.get());
+        else {
+            findFailing(from, (from + below) / 2, failed);
+            findFailing((from + below) / 2, below, failed);
+        }
+    }
+
+    private void computeFor(String groups) {
+        duck.execute("CREATE OR REPLACE TEMP TABLE __groups AS FROM __hashes WHERE " + groups);
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + NAME + " AS FROM (" + ofSomeGroups + ")" + into);
+    }
+
+    /** Does the work for all records at once. If that fails, it does it for each half, and so on, and passes on the records that fail alone. */
+    void bisect(List<PartitionRecords> batch, Consumer<List<PartitionRecords>> work, Culprits culprits) {
+        Optional<String> reason = attempt(() -> work.accept(batch));
+        if (reason.isEmpty()) return;
+        if (batch.size() > 1) {
+            for (PartitionRecords partition : batch) bisect(List.of(partition), work, culprits);
+            return;
+        }
+        PartitionRecords part = batch.get(0);
+        if (part.getRecordsCount() == 1) culprits.found(part.getPartition(), part.getRecords(0), reason.get());
+        else
+            for (List<FetchedRecord> half :
+                    com.google.common.collect.Lists.partition(part.getRecordsList(), (part.getRecordsCount() + 1) / 2))
+                bisect(
+                        List.of(PartitionRecords.newBuilder()
+                                .setPartition(part.getPartition())
+                                .addAllRecords(half)
+                                .build()),
+                        work,
+                        culprits);
+    }
+
+    @FunctionalInterface
+    interface Culprits {
+        void found(int partition, FetchedRecord record, String reason);
+    }
+}

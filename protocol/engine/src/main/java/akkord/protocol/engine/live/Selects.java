@@ -1,0 +1,158 @@
+package akkord.protocol.engine.live;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.plan.TableReference;
+import akkord.protocol.sql.Lexer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Ints;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds and rewrites the SELECTs of a live query that combine records. */
+@SuppressWarnings("ReferenceEquality") // equal trees at other places are other queries
+record Selects(DuckSession duck, Aggregates aggregates) {
+    /** The hidden last column of a result: the position of a row's record, or the end of its window. */
+    static final String ORIGIN = "__row";
+
+    /** The SELECTs that have the table in their FROM at any depth, from the inside outwards. */
+    static List<ObjectNode> above(JsonNode query, TableReference table) {
+        return Trees.all(
+                query,
+                select -> select.has("select_list")
+                        && Trees.any(select.path("from_table"), node -> node == table.node()));
+    }
+
+    boolean isAggregated(JsonNode select) {
+        return !select.path("group_sets").isEmpty()
+                || select.hasNonNull("having")
+                || groupsByAll(select)
+                || !aggregates.in(select).isEmpty();
+    }
+
+    static boolean groupsByAll(JsonNode select) {
+        return select.path("aggregate_handling").asText().equals("FORCE_AGGREGATES");
+    }
+
+    /** The innermost SELECT that aggregates the table's rows. */
+    Optional<ObjectNode> aggregating(JsonNode query, TableReference table) {
+        return above(query, table).stream().filter(this::isAggregated).findFirst();
+    }
+
+    /** The expressions of GROUP BY, with those of the result's columns in place of positions and aliases. */
+    List<ObjectNode> groupKeys(JsonNode select) {
+        List<ObjectNode> keys = new ArrayList<>();
+        for (JsonNode item : select.path("select_list"))
+            if (groupsByAll(select)
+                    && aggregates.in(Trees.object().set("item", item)).isEmpty()) keys.add(item.deepCopy());
+        for (JsonNode key : select.path("group_expressions")) {
+            Integer position = Trees.literal(key).map(Ints::tryParse).orElse(null);
+            JsonNode meant = position == null ? key : select.path("select_list").path(position - 1);
+            for (JsonNode item : select.path("select_list"))
+                if (Trees.columnPath(key).size() == 1
+                        && item.path("alias").asText().equalsIgnoreCase(Trees.columnName(key))
+                        && !Trees.any(item, part -> isSame(part, key))) meant = item;
+            keys.add(meant.deepCopy());
+        }
+        return keys;
+    }
+
+    /** Whether two expressions differ only in their aliases, their places in the text, and in whether columns name their tables. */
+    static boolean isSame(JsonNode a, JsonNode b) {
+        if (Trees.is(a, "COLUMN_REF"))
+            return Trees.columnName(a).equals(Trees.columnName(b))
+                    && (Trees.columnPath(a).size() != Trees.columnPath(b).size()
+                            || Trees.columnPath(a)
+                                    .get(0)
+                                    .equalsIgnoreCase(Trees.columnPath(b).get(0)));
+        if (!a.isContainerNode() || a.size() != b.size()) return a.equals(b);
+        for (int i = 0; a.isArray() && i < a.size(); i++) if (!isSame(a.path(i), b.path(i))) return false;
+        return a.properties().stream()
+                .allMatch(part -> part.getKey().matches("alias|query_location.*")
+                        || isSame(part.getValue(), b.path(part.getKey())));
+    }
+
+    /** The text of the SELECT's FROM and WHERE. */
+    String rowsOf(JsonNode select) {
+        ObjectNode rows = duck.parse("SELECT 1");
+        rows.set("from_table", select.get("from_table"));
+        rows.set("where_clause", select.get("where_clause"));
+        return duck.print(rows).substring("SELECT 1".length());
+    }
+
+    /** A query that evaluates what the SELECT computes from single records. Empty if that cannot be separated. */
+    Optional<String> probe(ObjectNode select) {
+        List<JsonNode> parts = new ArrayList<>(groupKeys(select));
+        for (JsonNode call : aggregates.in(select)) {
+            call.path("children").forEach(parts::add);
+            if (call.hasNonNull("filter")) parts.add(call.path("filter"));
+        }
+        if (!isAggregated(select)) select.path("select_list").forEach(parts::add);
+        parts.removeIf(part -> Trees.any(part, node -> Trees.is(node, "WINDOW") || Trees.is(node, "STAR")));
+        return ifValid("SELECT " + list(parts) + rowsOf(select));
+    }
+
+    Optional<String> ifValid(String sql) {
+        try {
+            duck.describe(sql);
+            return Optional.of(sql);
+        } catch (DuckSession.Failed unbound) {
+            return Optional.empty();
+        }
+    }
+
+    /** The expressions after a constant, so that the list is never empty. */
+    String list(List<? extends JsonNode> expressions) {
+        StringBuilder list = new StringBuilder("0");
+        for (JsonNode expression : expressions) list.append(", ").append(duck.printExpression(expression));
+        return list.toString();
+    }
+
+    /** Adds the column {@link #ORIGIN} to the query. False, with no change, if an expression takes a whole row, which would show it. */
+    boolean addOrigin(ObjectNode query, List<TableReference> streams) {
+        Set<JsonNode> done = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
+        for (JsonNode table : Trees.all(
+                query,
+                node -> Trees.isTable(node)
+                        && streams.stream()
+                                .anyMatch(stream ->
+                                        stream.node() != node && Trees.any(node, part -> part == stream.node()))))
+            if (Trees.any(query, node -> Trees.columnPath(node)
+                    .equals(List.of(table.path("alias").asText())))) return false;
+        for (TableReference stream : streams) {
+            String alias = Lexer.quoteName(stream.alias());
+            String origin = stream.isWindow()
+                    ? "CAST(epoch_us(" + alias + ".window_end) AS HUGEINT)"
+                    : "(CAST(" + alias + "._partition AS HUGEINT) << 64) + " + alias + "._offset";
+            for (ObjectNode select : above(query, stream)) {
+                if (done.add(select)) {
+                    for (JsonNode item : select.path("select_list"))
+                        if (origin.equals(ORIGIN)
+                                && Trees.is(item, "STAR")
+                                && hasStream(select, item.path("relation_name").asText(), stream))
+                            ((ObjectNode) item)
+                                    .withArrayProperty("exclude_list")
+                                    .add(ORIGIN);
+                    select.withArrayProperty("select_list")
+                            .add(duck.parseExpression(isAggregated(select) ? "max(" + origin + ")" : origin)
+                                    .put("alias", ORIGIN));
+                }
+                origin = ORIGIN;
+            }
+        }
+        return true;
+    }
+
+    private static boolean hasStream(JsonNode select, String alias, TableReference stream) {
+        return alias.isEmpty()
+                || Trees.any(
+                        select.path("from_table"),
+                        table -> Trees.isTable(table)
+                                && table.path("alias").asText().equalsIgnoreCase(alias)
+                                && Trees.any(table, part -> part == stream.node()));
+    }
+}

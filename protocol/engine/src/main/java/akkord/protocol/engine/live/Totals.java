@@ -1,0 +1,89 @@
+package akkord.protocol.engine.live;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.grpc.v1.NewRecord;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * The running totals of a query without windows: a row of {@link Partials} for each group. Their source's records may be gone by the
+ * next start, so changed rows are written to a compacted topic, in the transaction of the checkpoint.
+ */
+final class Totals {
+    static final String TABLE = "__totals";
+    /** DuckDB does not free deleted rows of a temporary table, so the table is copied after so many. */
+    private static final long DELETED_MAX = 200_000;
+
+    private final DuckSession duck;
+    private final Partials partials;
+    private final String ofBatch;
+    private final List<DuckSession.Column> columns;
+    private long deleted;
+    private long unsaved;
+
+    /** @param rows the FROM and WHERE that give the present batch's rows */
+    Totals(DuckSession duck, Partials partials, String rows) {
+        this.duck = duck;
+        this.partials = partials;
+        ofBatch = partials.ofGroups(rows);
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + TABLE + " AS SELECT *, '' AS __id, false AS __unsaved FROM ("
+                + partials.merge(ofBatch) + ") LIMIT 0");
+        columns = duck.describe("SELECT * EXCLUDE (__id, __unsaved) FROM " + TABLE);
+    }
+
+    /** Equal for two queries that can share their totals. */
+    String shape() {
+        return partials.ofGroups("FROM t");
+    }
+
+    /** @param saved a query for the latest records of the totals' topic */
+    void load(String saved) {
+        StringJoiner values = new StringJoiner(", ");
+        for (int i = 0; i < columns.size(); i++)
+            values.add("CAST(json_extract_string(_value, " + i + ") AS "
+                    + columns.get(i).type() + ")");
+        duck.execute("INSERT INTO " + TABLE + " SELECT " + values + ", _key, false FROM (" + saved + ")");
+    }
+
+    /** Adds the present batch. If that fails, nothing has changed. */
+    void add() {
+        duck.execute("CREATE OR REPLACE TEMP TABLE __added AS " + ofBatch);
+        StringBuilder same = new StringBuilder("true");
+        for (String key : partials.keyNames())
+            same.append(" AND t.")
+                    .append(key)
+                    .append(" IS NOT DISTINCT FROM a.")
+                    .append(key);
+        String both = "SELECT * EXCLUDE (__unsaved) FROM " + TABLE + " t SEMI JOIN __added a ON " + same
+                + " UNION ALL SELECT *, NULL FROM __added";
+        duck.execute("CREATE OR REPLACE TEMP TABLE __merged AS "
+                + partials.merge(both, "coalesce(max(__id), CAST(uuid() AS VARCHAR)) AS __id"));
+        deleted += duck.execute("DELETE FROM " + TABLE + " WHERE __id IN (SELECT __id FROM __merged)");
+        unsaved += duck.execute("INSERT INTO " + TABLE + " SELECT *, true FROM __merged");
+        if (deleted < DELETED_MAX) return;
+        duck.execute("CREATE OR REPLACE TEMP TABLE " + TABLE + " AS FROM " + TABLE);
+        deleted = 0;
+    }
+
+    /** At least the number of rows that {@link #save} will write. */
+    long unsaved() {
+        return unsaved;
+    }
+
+    /** Each record's value is a JSON array with the text of each column. */
+    void save(RecordBuffer topic) {
+        StringJoiner texts = new StringJoiner(", ");
+        for (DuckSession.Column column : columns) texts.add("CAST(" + column.name() + " AS VARCHAR)");
+        duck.query(
+                "SELECT __id, CAST(to_json([" + texts + "]) AS VARCHAR) FROM " + TABLE + " WHERE __unsaved",
+                row -> topic.add(
+                        RecordBuffer.ANY_PARTITION,
+                        NewRecord.newBuilder()
+                                .setKey(ByteString.copyFromUtf8(row.getString(1)))
+                                .setValue(ByteString.copyFromUtf8(row.getString(2)))));
+        duck.execute("UPDATE " + TABLE + " SET __unsaved = false WHERE __unsaved");
+        unsaved = 0;
+        topic.flush();
+    }
+}
