@@ -83,12 +83,51 @@ class MqttFailoverTest {
         }
     }
 
-    /** A partition whose only in-sync replica is killed would be unavailable until that node returns. */
+    @Test
+    void aFrozenNodeWritesNothingAfterATakeoverAndRetainedMessagesOutliveAllNodes(@TempDir Path folder) {
+        try (RunningCluster cluster = RunningCluster.withPorts("--mqtt-port", folder, NODES, firstPort);
+                MqttSocket watcher = connect(2, client("watcher")).subscribe("door/#", 1);
+                MqttSocket old = connect(3, client("door"))) {
+            String large = "x".repeat(Integer.parseInt(old.connAck().property(0x27)) - 100);
+            old.publish("large", large, 1, true)
+                    .publish("door/gone", "set", 1, true)
+                    .publish("door/gone", "", 1, true);
+            assertThat(watcher.payloads(2)).containsExactly("set", "");
+
+            awaitReplicated(cluster, 3);
+            RunningCluster.signal(cluster.node(3), "STOP");
+            old.publish("door/event", "opening", 0, false).publish("door/state", "open", 0, true);
+            try (MqttSocket moved = connect(1, client("door"))) {
+                moved.publish("door/state", "closed", 1, true);
+                RunningCluster.signal(cluster.node(3), "CONT");
+                assertThat(old.response().type).isIn(Packet.DISCONNECT, Packet.CLOSED);
+                try (MqttSocket woken = connect(3, client("woken"))) {
+                    woken.publish("door/end", "end", 1, true);
+                }
+                assertThat(watcher.payloads(2)).containsExactly("closed", "end");
+            }
+
+            for (int node = 1; node <= NODES; node++) cluster.node(node).kill9();
+            for (int node = 1; node <= NODES; node++) cluster.node(node).begin();
+            for (int node = 1; node <= NODES; node++) cluster.node(node).awaitReady();
+            for (int node = 1; node <= NODES; node++)
+                try (MqttSocket late = connect(node, client("late" + node)).subscribe("#", 1)) {
+                    assertThat(late.payloads(2)).containsExactly("end", "closed");
+                    assertThat(late.message().payload.length()).isEqualTo(large.length());
+                }
+        }
+    }
+
     private void killWhenReplicated(RunningCluster cluster, int node) {
+        awaitReplicated(cluster, node);
+        cluster.node(node).kill9();
+    }
+
+    /** A partition whose only in-sync replica is lost would be unavailable until that node returns. */
+    private void awaitReplicated(RunningCluster cluster, int node) {
         await(
                 "node " + node + " may go",
                 () -> cluster.node(3).run("cluster", "can-stop", "" + node).exitCode() == 0);
-        cluster.node(node).kill9();
     }
 
     private void awaitProgress(List<Writer> writers) {

@@ -42,6 +42,12 @@ public final class MqttSocket implements AutoCloseable {
             return this;
         }
 
+        /** The protocol level of Mosquitto's bridges. Call it first. */
+        public Options bridge() {
+            level = 0x84;
+            return this;
+        }
+
         /** Continues the stored session, and keeps it for an hour. */
         public Options persistent() {
             return expiring(3600);

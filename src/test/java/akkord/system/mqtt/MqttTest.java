@@ -31,6 +31,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -66,7 +67,6 @@ class MqttTest {
 
     private static RunningNode node;
     private static AkkordClient admin;
-    private static Packet earlyConnAck;
 
     private final List<MqttSocket> sockets = new ArrayList<>();
 
@@ -84,7 +84,7 @@ class MqttTest {
                 "-Dakkord.mqtt.retained-size-max=3MiB",
                 "-Dakkord.shared-reader.inbox-size-max=64KiB");
         admin = new AkkordClient(ServerAddress.parse(node.server()), WITHIN);
-        connectWhileAnotherApplicationHasTheDefaultTopic();
+        writeToTheDefaultTopicBeforeTheFirstConnect();
         Eventually.holds("the topics are created", WITHIN, () -> {
             try (MqttSocket first = MqttSocket.open(PORT)) {
                 return first.tryConnect(client("")).code() == 0;
@@ -92,23 +92,17 @@ class MqttTest {
         });
     }
 
-    /** Only a node that has never served MQTT can show this. */
-    private static void connectWhileAnotherApplicationHasTheDefaultTopic() throws Exception {
+    /** As on a standby site. Every test then shows that clients are served, and do not get the older record. */
+    private static void writeToTheDefaultTopicBeforeTheFirstConnect() throws Exception {
         Map<String, Object> kafka = Map.of("bootstrap.servers", node.kafkaServer());
         try (Admin topics = Admin.create(kafka);
                 KafkaProducer<String, String> producer =
-                        new KafkaProducer<>(kafka, new StringSerializer(), new StringSerializer());
-                MqttSocket early = MqttSocket.open(PORT)) {
-            topics.createTopics(List.of(new NewTopic("mqtt", 1, (short) 1)))
+                        new KafkaProducer<>(kafka, new StringSerializer(), new StringSerializer())) {
+            topics.createTopics(List.of(new NewTopic("mqtt", 3, (short) 1)))
                     .all()
                     .get();
-            producer.send(new ProducerRecord<>("mqtt", "older")).get();
-            earlyConnAck = early.tryConnect(client(""));
-            topics.deleteTopics(List.of("mqtt")).all().get();
-            Eventually.holds(
-                    "the topic is deleted",
-                    WITHIN,
-                    () -> !topics.listTopics().names().get().contains("mqtt"));
+            producer.send(new ProducerRecord<>("mqtt", "home/old/temp", "older"))
+                    .get();
         }
     }
 
@@ -554,9 +548,74 @@ class MqttTest {
     }
 
     @Test
-    void anotherApplicationsTopicDoesNotBecomeTheDefaultTopic() {
-        assertThat(earlyConnAck.code()).isEqualTo(0x88);
-        assertThat(earlyConnAck.reason()).contains("akkord.mqtt.default-topic");
+    void aReturningSubscriberEndsWithTheCurrentValue() {
+        connect(client("dashboard").persistent()).subscribe("plug/status", 1).disconnect();
+        MqttSocket watcher = connect(client("")).subscribe("plug/status", 1);
+        connect(client("plug").will("plug/status", "Offline", 0).retainWill()).close();
+        assertThat(watcher.payloads(1)).containsExactly("Offline");
+        MqttSocket plug = connect(client("plug"))
+                .publish("plug/status", "Starting", 0, true)
+                .publish("plug/status", "Online", 0, true);
+        assertThat(watcher.payloads(2)).containsExactly("Starting", "Online");
+
+        MqttSocket dashboard = connect(client("dashboard").persistent()).subscribe("plug/status", 1);
+        plug.publish("plug/status", "end");
+        List<String> payloads = new ArrayList<>();
+        while (!payloads.contains("end")) payloads.addAll(dashboard.payloads(1));
+        assertThat(payloads.stream().distinct()).containsExactly("Offline", "Online", "end");
+        assertThat(payloads).endsWith("Online", "end");
+    }
+
+    @Test
+    void theRetainedValueIsTheOneThatSubscribersGotLast() {
+        int topics = 500;
+        MqttSocket watcher = connect(client("")).subscribe("race/+", 1);
+        List<MqttSocket> writers = List.of(connect(client("racer-a")), connect(client("racer-b")));
+        for (int number = 0; number < topics; number++)
+            for (MqttSocket writer : writers)
+                writer.write(writer.publishPacket(
+                        "race/" + number, "" + writers.indexOf(writer), 3, 1 + number, Bytes.of()));
+
+        Map<String, String> last = new HashMap<>();
+        watcher.take(2 * topics).forEach(each -> last.put(each.topic, each.payload));
+        Map<String, String> retained = new HashMap<>();
+        connect(client("")).subscribe("race/+", 1).take(topics).forEach(each -> retained.put(each.topic, each.payload));
+        assertThat(retained).isEqualTo(last);
+    }
+
+    @Test
+    void aBridgeGetsNoEchoAndKeepsTheRetainFlag() {
+        MqttSocket bridge =
+                connect(client("edge.bridge").bridge()).subscribe("site/#", 1).publish("site/own", "own");
+        connect(client("")).publish("site/other", "other", 1, true);
+        assertThat(bridge.message())
+                .extracting(each -> each.payload, Packet::isRetained)
+                .containsExactly("other", true);
+    }
+
+    @Test
+    void aRetainedMessageAboveAMebibyteIsStoredInTheDefaultTopic() {
+        String devices = "x".repeat(1_500_000);
+        MqttSocket client = connect(client(""))
+                .publish("zigbee/devices", "old", 1, true)
+                .publish("zigbee/devices", devices, 0, true);
+        assertThat(client.connAck().property(0x27)).isEqualTo("" + (6 << 20));
+        assertThat(client.subscribe("zigbee/devices", 1).message().payload.length())
+                .isEqualTo(devices.length());
+        client.publish("zigbee/devices", "", 1, true);
+    }
+
+    @Test
+    void aThousandFiltersGetTheirRetainedMessages() {
+        MqttSocket client = connect(client(""));
+        for (String number : numbers(20)) client.publish("fleet/" + number + "/alarm" + number, number, 0, true);
+        Bytes filters = Bytes.of().two(1).add(0);
+        for (String number : numbers(1000))
+            filters.text("fleet/+/alarm" + number).add(0);
+        assertThat(client.write(filters.packet(0x82)).response().codes)
+                .hasSize(1000)
+                .containsOnly(0);
+        assertThat(client.payloads(20)).containsExactlyInAnyOrderElementsOf(numbers(20));
     }
 
     @Test
@@ -623,6 +682,8 @@ class MqttTest {
     void aMessageOfSeveralMebibytesPassesIfItsTopicAllowsIt() {
         node.run("topic", "create", "images", "--config", "max.message.bytes=5000000")
                 .succeeded();
+        node.run("topic", "create", "thumbnails").succeeded();
+        node.run("mqtt", "route", "set", "large/other", "thumbnails").succeeded();
         node.run("mqtt", "route", "set", "large/image", "images").succeeded();
         MqttSocket client = connect(client("")).subscribe("large/#", 1);
         String image = "x".repeat(4 << 20);

@@ -50,8 +50,8 @@ final class Listings {
         return page.build();
     }
 
-    static ListMqttRetainedResponse retained(RetainedMessages messages, ListMqttRetainedRequest in, long nowMillis) {
-        messages.removeExpired(nowMillis);
+    static ListMqttRetainedResponse retained(RetainedMessages messages, ListMqttRetainedRequest in) {
+
         int limit = limit(in.getLimit());
         List<RetainedMessages.Level> levels =
                 messages.levels(in.getPrefix(), in.hasAfter() ? in.getAfter() : null, limit + 1);

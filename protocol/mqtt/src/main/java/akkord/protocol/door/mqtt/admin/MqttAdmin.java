@@ -188,7 +188,10 @@ public final class MqttAdmin implements Mqtt {
                         .thenCompose(synced -> broker.topics().exists(MqttTopics.RETAINED)
                                 ? broker.retained().sync()
                                 : completedFuture(null)))
-                .thenApply(synced -> Listings.retained(broker.retained().messages(), in, System.currentTimeMillis()));
+                .thenApply(synced -> {
+                    broker.retained().removeExpired();
+                    return Listings.retained(broker.retained().messages(), in);
+                });
     }
 
     /** A listing creates no topic. */

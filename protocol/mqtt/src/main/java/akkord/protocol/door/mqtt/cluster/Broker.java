@@ -59,6 +59,8 @@ public final class Broker {
     private final MessageLog log;
     private final LiveNodes nodes;
     private final FanOut fanOut;
+    private final FanOut retainedFanOut;
+    private final RetainedFeed retainedFeed;
     private final Executor serial;
     private final SessionUpkeep upkeep;
     private final SharedSubscriptions shares;
@@ -87,9 +89,15 @@ public final class Broker {
                 memory.limits().max(Pool.MQTT_STATE));
         Client node = services.ownClient();
         serial = MoreExecutors.newSequentialExecutor(system.executionContext());
-        topics = new MqttTopics(node, metadata, settings, services.durableSettings());
-        writers = new Writers(node, metadata, settings, system.executionContext());
-        StateStore store = new StateStore(writers, settings.defaultTopic());
+        topics = new MqttTopics(node, metadata, settings, services.durableSettings(), new TopicConfigs(live));
+        writers = new Writers(
+                node,
+                metadata,
+                settings,
+                system.executionContext(),
+                new StateLease(() -> state().sync(), settings.stateTimeout()));
+        StateStore store = new StateStore(
+                writers, settings.defaultTopic(), settings.session().sessionExpirySecondsMax());
         state = store;
         sessionLimit = new SessionLimit(store::sessions, settings.sessionsBytesMax());
         retained = new RetainedStore(
@@ -99,8 +107,8 @@ public final class Broker {
                 services.sequencedWrites(),
                 metadata,
                 new TopicConfigs(live),
-                state::routes,
-                retained.limit(),
+                state,
+                retained,
                 new WillRights(state, services.security().authorizer()),
                 services.routing());
         nodes = new LiveNodes(nodeId, metadata, settings.nodeTimeout(), state.nodes());
@@ -109,6 +117,11 @@ public final class Broker {
                         FilterSyntax.MQTT,
                         (topic, record) -> mqttTopic(store, topic, record),
                         new PublisherOrder(this::isRead));
+        retainedFanOut =
+                services.sharedReader().fanOut(FilterSyntax.MQTT, RetainedFeed::name, new PublisherOrder(this::isRead));
+        retainedFeed = new RetainedFeed(
+                new RetainedFeed.Context(settings, metadata, state, writers, retainedFanOut, system.executionContext()),
+                retained);
         upkeep = new SessionUpkeep(
                 new Reaper(nodes, state::isWatched, settings.claimTimeout().toMillis()), state, log, serial);
         shares = new SharedSubscriptions(
@@ -125,7 +138,7 @@ public final class Broker {
 
     /** Creates no topic: a cluster that no MQTT client has used has none. */
     public void start() {
-        retained.start(services.sharedReader());
+        retained.start(services.sharedReader(), retainedFeed);
         state.start(services.sharedReader(), new StateObserver());
         Duration interval = settings.sweepInterval();
         timer = system.scheduler()
@@ -140,10 +153,9 @@ public final class Broker {
             return loading;
         loading = started.thenComposeAsync(open -> create(), system.executionContext())
                 .thenCompose(created -> state.load().thenCombine(retained.load(), (loaded, synced) -> loaded))
-                .thenRun(() -> {
-                    readRoutedTopics();
-                    sweepSoon();
-                });
+                .thenRun(this::readRoutedTopics)
+                .thenCompose(reading -> retainedFeed.start())
+                .thenRun(this::sweepSoon);
         return loading;
     }
 
@@ -168,6 +180,7 @@ public final class Broker {
                             shares.close();
                             state.close();
                             retained.close();
+                            retainedFeed.close();
                             fanOut.close();
                             stateMemory.close();
                         },
@@ -248,8 +261,11 @@ public final class Broker {
         synchronized (fanOut) {
             if (isStopped) return;
             Map<String, Map<TopicIdPartition, Long>> floors = state.routes().topicsToRead(removedAfterMillis);
-            readTopics = floors.keySet();
+
+            // The retained messages get each record before the subscribers do.
+            retainedFanOut.setTopics(floors);
             fanOut.setTopics(floors);
+            readTopics = floors.keySet();
         }
     }
 
@@ -280,9 +296,10 @@ public final class Broker {
                     state.update(List.of(StateKey.node(nodes.self().getId()).set(nodes.self())));
         long sessions = upkeep.reviewAll();
         shares.sweep();
+        if (!readTopics.isEmpty()) retainedFeed.sweep(nodes.isDeputy());
         retained.limit().expireReservations(SteadyTime.millis());
         if (++sweeps % SWEEPS_PER_CLEANUP == 0) {
-            retained.messages().removeExpired(System.currentTimeMillis());
+            retained.removeExpired();
             writers.forgetDeletedTopics();
             readRoutedTopics();
         }

@@ -9,8 +9,8 @@ import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.session.Outcome;
-import akkord.protocol.door.mqtt.state.RetainedLimit;
-import akkord.protocol.door.mqtt.state.Routes;
+import akkord.protocol.door.mqtt.state.Generation;
+import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.grpc.v1.MqttSlot;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.metadata.MetadataCache;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes messages to the topics of their routes. Callbacks run on any thread, also inside the call. Checks only the rights of wills. */
@@ -36,8 +35,8 @@ public final class MessageLog {
     private final SequencedWrites sequenced;
     private final MetadataCache metadata;
     private final TopicConfigs configs;
-    private final Supplier<Routes> routes;
-    private final RetainedLimit retainedLimit;
+    private final StateStore state;
+    private final RetainedStore retained;
     private final WillRights wills;
     /** Every message has a key, so the location of leaders plays no part. */
     private final Routing routing;
@@ -47,8 +46,8 @@ public final class MessageLog {
             SequencedWrites sequenced,
             MetadataCache metadata,
             TopicConfigs configs,
-            Supplier<Routes> routes,
-            RetainedLimit retainedLimit,
+            StateStore state,
+            RetainedStore retained,
             WillRights wills,
             Routing routing) {
         this.routing = routing;
@@ -56,24 +55,38 @@ public final class MessageLog {
         this.sequenced = sequenced;
         this.metadata = metadata;
         this.configs = configs;
-        this.routes = routes;
-        this.retainedLimit = retainedLimit;
+        this.state = state;
+        this.retained = retained;
         this.wills = wills;
     }
 
     /**
      * The topic's routing rule chooses the partition. Without a rule the client id does, so that all readers get a publisher's messages
-     * in order.
+     * in order. A retained message goes by its MQTT topic instead, so that all readers agree on the last one.
      */
     public TopicPartition partitionOf(Message message) {
-        String topic = routes.get().topicOf(message.topic());
+        String topic = state.routes().topicOf(message.topic());
         TopicImage image = metadata.image().topics().get(topic);
         if (image == null || image.partitions().size() == 1) return new TopicPartition(topic, 0);
         if (RoutingSettings.areSet(image.config()))
             return new TopicPartition(topic, routing.partitionOf(image, MessageRecords.record(message)));
-        byte[] clientId = message.publisher().getBytes(StandardCharsets.UTF_8);
+        String key = message.retain() && retained.followsLog() ? message.topic() : message.publisher();
         return new TopicPartition(
-                topic, PartitionHash.partition(clientId, image.partitions().size()));
+                topic,
+                PartitionHash.partition(
+                        key.getBytes(StandardCharsets.UTF_8), image.partitions().size()));
+    }
+
+    /** The largest packet whose message fits one of the routed topics. */
+    public int packetBytesMax() {
+        int largest = 0;
+        for (String topic : state.routes().topics()) {
+            TopicImage image = metadata.image().topics().get(topic);
+            largest = Math.max(
+                    largest,
+                    image == null ? Integer.MAX_VALUE : configs.of(image).maxMessageBytes());
+        }
+        return largest - Math.min(MqttTopics.RECORD_OVERHEAD_BYTES, largest / 8);
     }
 
     /** Finds a message that is too large before it is retained, or makes a batch of other clients' messages fail. */
@@ -92,20 +105,26 @@ public final class MessageLog {
                         + " (max.message.bytes)");
     }
 
+    /** @param generation of the message's connection */
     public void append(
             Message message,
+            long generation,
             TopicPartition partition,
             List<Predecessor> predecessors,
             Lane lane,
             Consumer<Outcome> done) {
-        writers.write(
-                partition, List.of(PublisherOrder.after(predecessors, MessageRecords.record(message))), lane, done);
+        NewRecord record = MessageRecords.record(message);
+        TopicImage stateTopic = message.retain() && retained.followsLog()
+                ? metadata.image().topics().get(MqttTopics.STATE)
+                : null;
+        if (stateTopic != null) record = new Generation(stateTopic.id().low(), generation).addTo(record);
+        writers.write(partition, List.of(PublisherOrder.after(predecessors, record)), lane, done);
     }
 
     public void retain(Message message, OptionalLong sentAt, Lane lane, Consumer<Outcome> done) {
-        Reason refusal = retainedLimit.reserve(message, SteadyTime.millis());
-        if (refusal != null) {
-            done.accept(new Outcome.Refused(refusal));
+        Reason refusal = retained.limit().reserve(message, SteadyTime.millis());
+        if (refusal != null || retained.followsLog()) {
+            done.accept(refusal == null ? Outcome.WRITTEN : new Outcome.Refused(refusal));
             return;
         }
         NewRecord record = MessageRecords.retainedRecord(message, sentAt);
@@ -116,7 +135,17 @@ public final class MessageLog {
         return sequenced.newProducerId();
     }
 
-    public void appendOnce(Message message, MqttSlot slot, List<Predecessor> predecessors, Consumer<Outcome> done) {
+    /** The record has no generation: a later connection may rely on this write, because the partition ignores its repetition. */
+    public void appendOnce(
+            Message message, MqttSlot slot, List<Predecessor> predecessors, Lane lane, Consumer<Outcome> done) {
+        writers.lease().await().whenComplete((held, failure) -> {
+            if (failure != null) done.accept(PartitionWriter.STATE_UNREADABLE);
+            else if (!lane.mayWrite.getAsBoolean()) done.accept(PartitionWriter.TAKEN_OVER);
+            else appendOnce(message, slot, predecessors, done);
+        });
+    }
+
+    private void appendOnce(Message message, MqttSlot slot, List<Predecessor> predecessors, Consumer<Outcome> done) {
         TopicPartition partition = new TopicPartition(slot.getTopic(), slot.getPartition());
         if (metadata.image().partition(partition).isEmpty()) {
             done.accept(Writers.missing(slot.getTopic()));
@@ -134,19 +163,23 @@ public final class MessageLog {
                                 : PartitionWriter.outcome(CallFailure.of(failure))));
     }
 
-    public void publishWill(Message will, Consumer<Outcome> done) {
+    /** @param generation at least that of the will's connection, and below that of the next one */
+    public void publishWill(Message will, long generation, Consumer<Outcome> done) {
         Reason refusal = wills.refusal(will);
         if (refusal != null) {
             done.accept(new Outcome.Refused(refusal));
             return;
         }
-        Lane lane = new Lane();
-        Consumer<Message> append = message -> append(message, partitionOf(will), List.of(), lane, done);
+        Lane lane = new Lane(() -> {
+            Owner current = state.sessions().get(will.publisher()).current();
+            return current == null || current.generation() <= generation;
+        });
+        Consumer<Message> append = message -> append(message, generation, partitionOf(will), List.of(), lane, done);
         if (!will.retain()) append.accept(will);
         else
-            retain(will, OptionalLong.empty(), lane, retained -> {
-                if (retained instanceof Outcome.Unknown) done.accept(retained);
-                else append.accept(retained instanceof Outcome.Refused ? will.notRetained() : will);
+            retain(will, OptionalLong.empty(), lane, outcome -> {
+                if (outcome instanceof Outcome.Unknown) done.accept(outcome);
+                else append.accept(outcome instanceof Outcome.Refused ? will.notRetained() : will);
             });
     }
 }

@@ -12,7 +12,7 @@ import java.time.Duration;
 public record MqttSettings(
         SessionSettings session,
         String defaultTopic,
-        boolean isDefaultTopicChosen,
+        int recordBytesMax,
         int replicationFactor,
         int clientIdCharsMax,
         int routesMax,
@@ -43,9 +43,10 @@ public record MqttSettings(
             throw new ConfigException.BadValue("akkord.mqtt.default-topic", why.message());
         });
         return new MqttSettings(
-                session(mqtt, hasAuthorizer),
+                // A message is held several times on its way to the log and back.
+                session(mqtt, hasAuthorizer, stateBytesMax / 3),
                 defaultTopic,
-                !chosenTopic.isEmpty(),
+                bytes(mqtt, "packet-size-max") + MqttTopics.RECORD_OVERHEAD_BYTES,
                 number(mqtt, "replication-factor", 1, Short.MAX_VALUE),
                 mqtt.getInt("client-id-length-max"),
                 mqtt.getInt("routes-max"),
@@ -65,12 +66,12 @@ public record MqttSettings(
                 root.getDuration("akkord.doors.drain-timeout"));
     }
 
-    private static SessionSettings session(Config mqtt, boolean hasAuthorizer) {
+    private static SessionSettings session(Config mqtt, boolean hasAuthorizer, long affordablePacketBytes) {
         int subscriptionsMax = number(mqtt, "subscriptions-max", 1, Integer.MAX_VALUE);
         long expirySecondsMax = mqtt.getDuration("session-expiry-max").toSeconds();
         return new SessionSettings(
                 new PacketLimits(
-                        bytes(mqtt, "packet-size-max"),
+                        (int) Math.min(affordablePacketBytes, bytes(mqtt, "packet-size-max")),
                         bytes(mqtt, "connect-size-max"),
                         mqtt.getInt("topic-levels-max"),
                         mqtt.getInt("user-properties-max"),

@@ -1,7 +1,7 @@
 package akkord.protocol.door.mqtt.cluster;
 
 import akkord.protocol.config.TopicName;
-import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.metadata.MetadataCache;
@@ -11,12 +11,17 @@ import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
+import akkord.protocol.services.common.TopicConfigs;
 import io.grpc.Status;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates the topics that MQTT needs. */
 public final class MqttTopics {
@@ -24,23 +29,38 @@ public final class MqttTopics {
     public static final String STATE = TopicName.MQTT_STATE;
     public static final String RETAINED = TopicName.MQTT_RETAINED;
 
+    /** How much larger than its packet a record may be, by its headers. */
+    static final int RECORD_OVERHEAD_BYTES = 64 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MqttTopics.class);
+    private static final String MESSAGE_BYTES_MAX = "max.message.bytes";
+
+    /** A session with all its subscriptions must fit. Version 0.3.0 gave this limit to the topic of retained messages too. */
+    private static final int STATE_BYTES_MAX = 16 << 20;
+
     /**
      * Small segments let compaction keep the topics short, which a starting node reads whole. The lag ensures that a running node sees
      * every record.
      */
     private static final Map<String, String> COMPACTED = Map.of(
-            "cleanup.policy", "compact",
-            "segment.bytes", Integer.toString(32 << 20),
-            "max.message.bytes", Integer.toString(16 << 20),
-            "min.compaction.lag.ms", Integer.toString(10 * 60_000),
-            "message.timestamp.type", "CreateTime");
+            "cleanup.policy",
+            "compact",
+            "segment.bytes",
+            Integer.toString(32 << 20),
+            "min.compaction.lag.ms",
+            Integer.toString(10 * 60_000),
+            "message.timestamp.type",
+            "CreateTime");
 
     private final Client node;
     private final MetadataCache metadata;
     private final MqttSettings settings;
     private final DurableSettings queues;
+    private final TopicConfigs configs;
 
-    MqttTopics(Client node, MetadataCache metadata, MqttSettings settings, DurableSettings queues) {
+    MqttTopics(
+            Client node, MetadataCache metadata, MqttSettings settings, DurableSettings queues, TopicConfigs configs) {
+        this.configs = configs;
         this.node = node;
         this.metadata = metadata;
         this.settings = settings;
@@ -55,38 +75,53 @@ public final class MqttTopics {
         return exists(STATE) && exists(RETAINED) && exists(settings.defaultTopic());
     }
 
-    /** Fails if the topic of the state or of the retained messages exists and is not compacted, or the default topic is in other use. */
+    /** Fails if the topic of the state or of the retained messages exists and is not compacted. */
     CompletionStage<Void> createAll() {
         requireCompacted();
-        return requireUnusedDefaultTopic()
-                .thenCompose(unused -> CompletableFuture.allOf(
-                        create(STATE, 1, COMPACTED),
-                        create(RETAINED, 1, COMPACTED),
-                        create(settings.defaultTopic(), 0, Map.of())))
-                .thenRun(this::requireCompacted);
+        int recordBytes = settings.recordBytesMax();
+        int retainedBytes = Math.max(STATE_BYTES_MAX, recordBytes);
+        return CompletableFuture.allOf(
+                        create(STATE, 1, withSize(COMPACTED, STATE_BYTES_MAX)),
+                        create(RETAINED, 1, withSize(COMPACTED, retainedBytes)),
+                        create(settings.defaultTopic()).toCompletableFuture())
+                .thenRun(this::requireCompacted)
+                .thenCompose(created -> CompletableFuture.allOf(
+                        raiseSize(RETAINED, Integer.toString(STATE_BYTES_MAX), retainedBytes),
+                        raiseSize(settings.defaultTopic(), null, recordBytes)));
     }
 
-    /** Devices would write into another application's topic, and subscribers would get its records. */
-    private CompletionStage<Void> requireUnusedDefaultTopic() {
-        String name = settings.defaultTopic();
+    /**
+     * Lets an existing topic take the largest message, unless an operator has given it a limit. If that fails, CONNACK offers less.
+     *
+     * @param unchosen the topic's setting if no operator has changed it
+     */
+    private CompletableFuture<Void> raiseSize(String name, @Nullable String unchosen, int bytes) {
         TopicImage topic = metadata.image().topics().get(name);
-        if (topic == null || settings.isDefaultTopicChosen() || wasUsed())
-            return CompletableFuture.completedFuture(null);
-        List<TopicPartition> partitions = IntStream.range(0, topic.partitions().size())
-                .mapToObj(number -> new TopicPartition(name, number))
-                .toList();
-        return node.topics().allBounds(partitions).thenAccept(all -> {
-            if (!wasUsed() && all.values().stream().anyMatch(bounds -> bounds.end() > 0))
-                throw Status.FAILED_PRECONDITION
-                        .withDescription("topic " + name
-                                + " already has records of another application: set akkord.mqtt.default-topic to another name, or to "
-                                + name + " to share it with MQTT's clients")
-                        .asRuntimeException();
-        });
+        if (topic == null
+                || !Objects.equals(topic.config().get(MESSAGE_BYTES_MAX), unchosen)
+                || configs.of(topic).maxMessageBytes() >= bytes) return CompletableFuture.completedFuture(null);
+        AlterTopicConfigRequest request = AlterTopicConfigRequest.newBuilder()
+                .setName(name)
+                .putAllSet(withSize(Map.of(), bytes))
+                .build();
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(node.service(Topics.class)::alterConfig)
+                .handle((altered, failure) -> {
+                    if (failure != null)
+                        LOG.warn(
+                                "cannot raise {} of topic {} to {}: {}",
+                                MESSAGE_BYTES_MAX,
+                                name,
+                                bytes,
+                                CallFailure.of(failure).getMessage());
+                    return null;
+                });
     }
 
-    private boolean wasUsed() {
-        return exists(STATE) || exists(RETAINED);
+    private static Map<String, String> withSize(Map<String, String> config, int bytes) {
+        Map<String, String> all = new HashMap<>(config);
+        all.put(MESSAGE_BYTES_MAX, Integer.toString(bytes));
+        return all;
     }
 
     /** Either a restore is still filling such a topic, or a client has created it, and retention would delete the state. */
@@ -103,7 +138,7 @@ public final class MqttTopics {
 
     /** Creates a topic for messages unless it exists. */
     public CompletionStage<Void> create(String topic) {
-        return create(topic, 0, Map.of());
+        return create(topic, 0, withSize(Map.of(), settings.recordBytesMax()));
     }
 
     /** Creates a durable queue with MQTT's replication factor. */

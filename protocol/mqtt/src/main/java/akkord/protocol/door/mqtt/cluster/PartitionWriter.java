@@ -16,8 +16,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Writes the records of all connections to one partition, in their order. One batch is under way at a time, and the records that
@@ -28,6 +31,10 @@ final class PartitionWriter {
     /** The cost of a record or header in a batch beyond its bytes, so that a batch of small records is bounded too. */
     private static final int ELEMENT_BYTES = 64;
 
+    static final Outcome TAKEN_OVER =
+            new Outcome.Unknown("this connection was taken over, or an earlier write of it has failed");
+    static final Outcome STATE_UNREADABLE = new Outcome.Unknown("this node cannot read " + MqttTopics.STATE + " now");
+
     /** @param records stay together in one batch */
     private record Pending(List<NewRecord> records, Lane lane, Consumer<Outcome> done) {}
 
@@ -35,13 +42,21 @@ final class PartitionWriter {
     private final TopicPartition partition;
     private final int batchBytesMax;
     private final Executor executor;
+    private final Supplier<CompletionStage<Void>> lease;
     private Deque<Pending> waiting = new ArrayDeque<>();
     private boolean isWriting;
 
     /** So many of the first waiting entries are written one by one, to find the one for which their batch was refused. */
     private int suspects;
 
-    PartitionWriter(Client node, TopicPartition partition, int batchBytesMax, Executor executor) {
+    /** @param lease awaited before each batch */
+    PartitionWriter(
+            Client node,
+            TopicPartition partition,
+            int batchBytesMax,
+            Executor executor,
+            Supplier<CompletionStage<Void>> lease) {
+        this.lease = lease;
         this.node = node;
         this.partition = partition;
         this.batchBytesMax = batchBytesMax;
@@ -76,8 +91,39 @@ final class PartitionWriter {
     }
 
     private void writeNext() {
-        List<Pending> batch = takeBatch();
-        if (batch.isEmpty()) return;
+        if (stopIfIdle()) return;
+        CompletableFuture<Void> held = lease.get().toCompletableFuture();
+        if (held.isDone() && !held.isCompletedExceptionally()) writeBatch();
+        else
+            held.whenCompleteAsync(
+                    (renewed, failure) -> {
+                        if (failure == null) writeBatch();
+                        else {
+                            finish(new ArrayList<>(), STATE_UNREADABLE);
+                            writeNext();
+                        }
+                    },
+                    executor);
+    }
+
+    private synchronized boolean stopIfIdle() {
+        isWriting = !waiting.isEmpty();
+        return !isWriting;
+    }
+
+    private void writeBatch() {
+        List<Pending> batch = new ArrayList<>();
+        for (Pending each : takeBatch()) {
+            if (!each.lane().isBroken && each.lane().mayWrite.getAsBoolean()) batch.add(each);
+            else {
+                each.lane().isBroken = true;
+                each.done().accept(TAKEN_OVER);
+            }
+        }
+        if (batch.isEmpty()) {
+            executor.execute(this::writeNext);
+            return;
+        }
         OptionalInt number = OptionalInt.of(partition.partition());
         List<PostedRecord> records = new ArrayList<>(batch.size());
         for (Pending each : batch)
@@ -107,7 +153,7 @@ final class PartitionWriter {
                 break;
             }
         }
-        isWriting = !batch.isEmpty();
+
         return batch;
     }
 

@@ -91,7 +91,7 @@ final class SessionUpkeep {
         Message will = task.will();
         if (will == null) return state.update(task.changes());
         CompletableFuture<Outcome> published = new CompletableFuture<>();
-        log.publishWill(will, published::complete);
+        log.publishWill(will, task.generation(), published::complete);
         return published.thenCompose(outcome -> {
             if (outcome instanceof Outcome.Unknown unknown)
                 throw Status.UNAVAILABLE.withDescription(unknown.why()).asRuntimeException();

@@ -5,6 +5,7 @@ import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.door.mqtt.state.AccessRules;
+import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Routes;
@@ -59,13 +60,17 @@ public final class StateStore {
     private final Map<Long, Watcher> watchers = new ConcurrentHashMap<>();
     private final Map<String, MqttNode> nodes = new ConcurrentHashMap<>();
     private final Map<String, MqttSharePosition> sharePositions = new ConcurrentHashMap<>();
-    private volatile SessionTable sessions = new SessionTable();
+    private final long expirySecondsMax;
+    private volatile SessionTable sessions;
     private volatile Routes routes;
     private volatile AccessRules rules = AccessRules.NONE;
+    private volatile @Nullable Map<TopicIdPartition, Long> retainedPosition;
     private volatile boolean isLoaded;
     private volatile @Nullable TopicFollower follower;
 
-    StateStore(Writers writers, String defaultTopic) {
+    StateStore(Writers writers, String defaultTopic, long expirySecondsMax) {
+        this.expirySecondsMax = expirySecondsMax;
+        sessions = new SessionTable(expirySecondsMax);
         this.writers = writers;
         this.defaultTopic = defaultTopic;
         routes = new Routes(defaultTopic, List.of());
@@ -154,6 +159,12 @@ public final class StateStore {
         return nodes.values();
     }
 
+    /** Null until the retained messages follow the log. */
+    @Nullable
+    Map<TopicIdPartition, Long> retainedPosition() {
+        return retainedPosition;
+    }
+
     /** By shared filter. */
     Map<String, MqttSharePosition> sharePositions() {
         return sharePositions;
@@ -203,7 +214,8 @@ public final class StateStore {
         @Override
         public void deleted(TopicId topic) {
             isLoaded = false;
-            sessions = new SessionTable();
+            retainedPosition = null;
+            sessions = new SessionTable(expirySecondsMax);
             List.of(storedRoutes, storedRules, nodes, sharePositions).forEach(Map::clear);
             hasNewRoutes = true;
             hasNewRules = true;
@@ -220,6 +232,11 @@ public final class StateStore {
                 case RULE -> put(storedRules, key, change, MqttRule.parser());
                 case NODE -> put(nodes, key.name(), change, MqttNode.parser());
                 case SHARE -> put(sharePositions, key.name(), change, MqttSharePosition.parser());
+                case RETAINED ->
+                    retainedPosition = change.value() == null
+                            ? null
+                            : Offsets.of(
+                                    MqttSharePosition.parseFrom(change.value()).getPositionList());
             }
             hasNewRoutes |= key.kind() == StateKey.Kind.ROUTE;
             hasNewRules |= key.kind() == StateKey.Kind.RULE;

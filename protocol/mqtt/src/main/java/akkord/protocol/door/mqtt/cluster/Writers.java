@@ -9,6 +9,7 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.services.client.Client;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -20,9 +21,11 @@ final class Writers {
     private final MetadataCache metadata;
     private final MqttSettings settings;
     private final Executor executor;
+    private final StateLease lease;
     private final Map<TopicPartition, PartitionWriter> byPartition = new ConcurrentHashMap<>();
 
-    Writers(Client node, MetadataCache metadata, MqttSettings settings, Executor executor) {
+    Writers(Client node, MetadataCache metadata, MqttSettings settings, Executor executor, StateLease lease) {
+        this.lease = lease;
         this.node = node;
         this.metadata = metadata;
         this.settings = settings;
@@ -42,13 +45,24 @@ final class Writers {
             byPartition
                     .computeIfAbsent(
                             partition,
-                            first -> new PartitionWriter(node, partition, settings.batchBytesMax(), executor))
+                            first -> new PartitionWriter(
+                                    node,
+                                    partition,
+                                    settings.batchBytesMax(),
+                                    executor,
+                                    topic.equals(MqttTopics.STATE)
+                                            ? () -> CompletableFuture.completedFuture(null)
+                                            : lease::await))
                     .write(records, lane, done);
         else if (List.of(MqttTopics.STATE, MqttTopics.RETAINED, settings.defaultTopic())
                 .contains(topic)) {
             lane.isBroken = true;
             done.accept(new Outcome.Unknown("topic " + topic + " was deleted; the next CONNECT creates it again"));
         } else done.accept(missing(topic));
+    }
+
+    StateLease lease() {
+        return lease;
     }
 
     void forgetDeletedTopics() {

@@ -23,15 +23,27 @@ final class ClientPublishing implements Publishing {
     private final Broker broker;
     private final ClientAccess access;
     private final Executor loop;
-    private final Lane lane = new Lane();
+    private final Lane lane;
+    private long generation;
     private @Nullable OrderedWrites writes;
     private long producerId = NO_PRODUCER;
     private Map<TopicPartition, Integer> nextSequences = Map.of();
 
-    ClientPublishing(Broker broker, ClientAccess access, Executor loop) {
+    ClientPublishing(Broker broker, ClientAccess access, Executor loop, String clientId, long token) {
+        lane = new Lane(() -> broker.state().sessions().get(clientId).isHeldBy(token));
         this.broker = broker;
         this.access = access;
         this.loop = loop;
+    }
+
+    @Override
+    public void claimed(long ownGeneration) {
+        generation = ownGeneration;
+    }
+
+    @Override
+    public int packetBytesMax() {
+        return broker.log().packetBytesMax();
     }
 
     @Override
@@ -51,13 +63,14 @@ final class ClientPublishing implements Publishing {
         TopicPartition partition = broker.log().partitionOf(message);
         writes().write(
                         partition,
-                        (predecessors, report) -> broker.log().append(message, partition, predecessors, lane, report),
+                        (predecessors, report) ->
+                                broker.log().append(message, generation, partition, predecessors, lane, report),
                         done);
     }
 
     @Override
     public void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done) {
-        if (message.retain())
+        if (message.retain() && !broker.retained().followsLog())
             broker.retained().sync().thenRunAsync(() -> reserveNumbers(message, packetId, done), loop);
         else reserveNumbers(message, packetId, done);
     }
@@ -87,7 +100,7 @@ final class ClientPublishing implements Publishing {
         TopicPartition partition = new TopicPartition(slot.getTopic(), slot.getPartition());
         writes().write(
                         partition,
-                        (predecessors, report) -> broker.log().appendOnce(message, slot, predecessors, report),
+                        (predecessors, report) -> broker.log().appendOnce(message, slot, predecessors, lane, report),
                         outcome -> {
                             if (slot.getProducerId() == producerId) {
                                 if (outcome instanceof Outcome.Written && slot.getSequence() < Integer.MAX_VALUE)
@@ -100,7 +113,7 @@ final class ClientPublishing implements Publishing {
 
     @Override
     public void publishWill(Message will, Consumer<Outcome> done) {
-        broker.log().publishWill(will, onLoop(done));
+        broker.log().publishWill(will, generation - 1, onLoop(done));
     }
 
     private OrderedWrites writes() {

@@ -330,7 +330,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
                 login.caller().principal(),
                 connection.address().getHostAddress());
         ClientAccess rights = new ClientAccess(broker, login, clientId);
-        ClientPublishing publishing = new ClientPublishing(broker, rights, this);
+        ClientPublishing publishing = new ClientPublishing(broker, rights, this, clientId, token);
         Reason refusal = Admission.refusalOfSession(broker, identity);
         if (refusal == null && connect.will() != null)
             refusal = publishing.refusal(connect.will().message());

@@ -7,6 +7,7 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.queue.MessageHeaders;
+import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -21,6 +22,12 @@ public final class MessageRecords {
 
     /** The header that orders a message after those in other partitions. */
     public static final String AFTER = "mqtt-after";
+
+    /** The header of a message with the retain flag that orders its client's connections. */
+    public static final String GENERATION = "mqtt-generation";
+
+    /** In the topic of retained messages, the header that names the message's record in its routed topic. */
+    public static final String ORIGIN = "mqtt-origin";
 
     /** The {@link #sentAt} of a retained message that was written without a slot. It is below every offset. */
     public static final long UNDATED = -1;
@@ -47,6 +54,7 @@ public final class MessageRecords {
             MessageHeaders.CORRELATION_ID);
 
     private static final ByteString ONE = copyFromUtf8("1");
+    private static final ByteString RETAIN_NAME = copyFromUtf8(RETAIN);
     private static final ByteString QOS_NAME = copyFromUtf8(QOS);
     private static final ByteString CLIENT_ID_NAME = copyFromUtf8(CLIENT_ID);
     private static final List<Header> QOS_HEADERS =
@@ -111,6 +119,26 @@ public final class MessageRecords {
                 && record.getHeaders(0).getNameBytes().equals(QOS_NAME);
     }
 
+    /** Whether an MQTT client has published the record with the retain flag. */
+    public static boolean isRetained(FetchedRecord record) {
+        return isFromMqtt(record)
+                && record.getHeadersCount() > 2
+                && record.getHeaders(2).getNameBytes().equals(RETAIN_NAME)
+                && record.getHeaders(2).getValue().equals(ONE);
+    }
+
+    public static NewRecord withHeader(NewRecord record, String name, String value) {
+        return record.toBuilder().addHeaders(header(name, copyFromUtf8(value))).build();
+    }
+
+    /** The parts of a header's value, which has colons between them. Empty if the record lacks the header. */
+    public static List<String> headerParts(FetchedRecord record, String name) {
+        for (Header header : record.getHeadersList())
+            if (header.getName().equals(name))
+                return Splitter.on(':').limit(4).splitToList(header.getValue().toStringUtf8());
+        return List.of();
+    }
+
     /** A record from another door has QoS 2, so the subscription decides. Headers that MQTT cannot carry are left out. */
     public static Message message(String topic, ByteString payload, List<Header> headers) {
         int qos = 2;
@@ -139,7 +167,7 @@ public final class MessageRecords {
                             Math.min(MessageHeaders.NUMBER_MAX, Objects.requireNonNullElse(Longs.tryParse(value), 0L)));
                 case MessageHeaders.CONTENT_TYPE -> contentType = value;
                 case MessageHeaders.REPLY_TO -> responseTopic = TopicFilters.isName(value) ? value : null;
-                case MessageHeaders.CORRELATION_ID, AFTER, SENT_AT -> {}
+                case MessageHeaders.CORRELATION_ID, AFTER, SENT_AT, GENERATION, ORIGIN -> {}
                 default -> {
                     String own = text(copyFromUtf8(name.startsWith(ESCAPE) ? name.substring(ESCAPE.length()) : name));
                     if (own != null) user.add(new UserProperty(own, value));

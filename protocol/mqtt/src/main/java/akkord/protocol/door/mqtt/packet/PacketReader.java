@@ -52,9 +52,13 @@ public final class PacketReader {
     private static final Set<Property> OF_SUBSCRIBE = EnumSet.of(SUBSCRIPTION_IDENTIFIER);
     private static final Set<Property> OF_DISCONNECT = EnumSet.of(SESSION_EXPIRY_INTERVAL, REASON_STRING);
 
+    /** Mosquitto's bridges add this to the protocol level of version 3, to ask for No Local and Retain As Published. */
+    private static final int BRIDGE = 0x80;
+
     private final PacketLimits limits;
     private @Nullable Version version;
     private int incompleteBytes;
+    private boolean isBridge;
 
     public PacketReader(PacketLimits limits) {
         this.limits = limits;
@@ -167,7 +171,8 @@ public final class PacketReader {
         int level = in.oneByte();
         if (!name.equals("MQTT") && !name.equals("MQIsdp"))
             throw protocolError("the protocol name is " + Reason.quoted(name) + ", not \"MQTT\"");
-        Version known = Version.ofLevel(level)
+        isBridge = level == BRIDGE + Version.V3_1.level() || level == BRIDGE + Version.V3_1_1.level();
+        Version known = Version.ofLevel(isBridge ? level - BRIDGE : level)
                 .filter(found -> (found == Version.V3_1) == name.equals("MQIsdp"))
                 .orElseThrow(() -> new ProtocolViolation(
                         ReasonCode.UNSUPPORTED_PROTOCOL_VERSION,
@@ -251,7 +256,11 @@ public final class PacketReader {
             if (noLocal && TopicFilters.isShared(text))
                 throw protocolError("a shared subscription cannot have No Local");
             filters.add(new Filter(
-                    text, qos(options), noLocal, (options & 0x08) != 0, RetainHandling.values()[options >> 4]));
+                    text,
+                    qos(options),
+                    noLocal || (isBridge && !TopicFilters.isShared(text)),
+                    isBridge || (options & 0x08) != 0,
+                    RetainHandling.values()[options >> 4]));
         } while (in.hasMore());
         return new ClientPacket.Subscribe(packetId, identifier, filters);
     }

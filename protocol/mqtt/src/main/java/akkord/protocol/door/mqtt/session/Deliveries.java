@@ -132,7 +132,7 @@ final class Deliveries {
 
     private @Nullable Message retainedToResend(Delivery.Retained source, int qos) {
         RetainedMessage present = parts.subscribing().retained().get(source.topic());
-        if (present == null || source.comesFromLog(present, qos)) return null;
+        if (present == null || source.isReplacedBy(present, qos)) return null;
         return parts.subscribing().mayReceive(present.message(), null) ? present.message() : null;
     }
 

@@ -19,11 +19,17 @@ record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source s
 
     record Logged(TopicIdPartition partition, long offset) implements Source {}
 
-    /** @param end the {@link Subscription#retainedEnd} of the message's subscription */
+    /** @param end the offset of the message's {@link RetainedMessage#origin}; without one, the {@link Subscription#retainedEnd} */
     record Retained(String topic, long end) implements Source {
 
+        /** Whether the topic's present message must not be sent in the place of this one, because the log has it. */
+        boolean isReplacedBy(RetainedMessage present, int qos) {
+            if (present.origin() == null) return comesFromLog(present, qos);
+            return end != Subscription.UNKNOWN_END && end != present.origin().offset();
+        }
+
         /**
-         * Whether the topic's message is delivered exactly once and was published after the SUBACK. The log has that one delivery. Other
+         * For a message without an origin: whether it is delivered exactly once and was published after the SUBACK. The log has that one delivery. Other
          * messages are sent as retained too, because their publisher may never repeat an append that has failed.
          */
         boolean comesFromLog(RetainedMessage retained, int subscribedQos) {

@@ -10,12 +10,19 @@ import org.jspecify.annotations.Nullable;
 /** A session's writes of messages. After an {@link Outcome.Unknown}, none of the session's later messages is written. */
 public interface Publishing {
 
+    /** Precedes all writes. Once a newer connection has taken over the session, no further write begins. */
+    void claimed(long generation);
+
+    /** The largest packet that can be stored. */
+    int packetBytesMax();
+
     /** Why the client may not publish the message: rights or size. */
     @Nullable
     Reason refusal(Message message);
 
     /**
-     * Stores the message as its topic's retained message, after those of earlier calls. Refuses it if the retained messages are full.
+     * Precedes the append of a message with the retain flag, and refuses it if the retained messages are full. Below feature level 5 it
+     * also stores the message as its topic's retained message, after those of earlier calls.
      *
      * @param sentAt the retained end of the message's slot, if it has one
      */

@@ -227,6 +227,8 @@ public final class Session {
         Opening own = Objects.requireNonNull(opening);
         boolean isFirst = own.owners == null;
         own.owners = owners;
+        if (isFirst)
+            parts.publishing().claimed(Objects.requireNonNull(owners.of(token)).generation());
         Owner previous = owners.current();
         if (parts.settings().bindsSessionsToUsers()
                 && owners.belongsToOtherThan(own.identity.principal(), link.nowMillis())) end(OTHER_USER);
@@ -299,7 +301,7 @@ public final class Session {
                 keepAliveSeconds == connect.keepAliveSeconds() ? -1 : keepAliveSeconds,
                 expirySeconds == connect.sessionExpirySeconds() ? -1 : expirySeconds,
                 settings.receiveMaximum(),
-                settings.packets().packetBytesMax(),
+                Math.min(settings.packets().packetBytesMax(), parts.publishing().packetBytesMax()),
                 settings.topicAliasesMax()));
         subscriptions.start();
     }

@@ -32,6 +32,9 @@ final class Subscription {
     /** The end of the topic of retained messages at the SUBACK. Used only while retained messages are due. */
     long retainedEnd;
 
+    /** A repeated SUBSCRIBE has asked for the retained messages below these offsets, which were still waiting in the log. */
+    Map<TopicIdPartition, Long> repeatedAt = Map.of();
+
     Subscription(MqttStoredSubscription stored) {
         filter = stored.getFilter();
         qos = stored.getQos();

@@ -12,7 +12,9 @@ import akkord.protocol.door.mqtt.packet.ServerPacket;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.session.Delivery.WithMessage;
 import akkord.protocol.door.mqtt.session.Subscribing.SharedDelivery;
+import akkord.protocol.door.mqtt.state.Generation;
 import akkord.protocol.door.mqtt.state.Offsets;
+import akkord.protocol.door.mqtt.state.Origin;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.grpc.v1.MqttSession;
 import akkord.protocol.grpc.v1.MqttStoredSubscription;
@@ -49,9 +51,13 @@ final class Subscriptions {
     private Map<String, Subscription> retainedDue = Map.of();
 
     private @Nullable RetainedSearch search;
+
+    /** The position when the search began. Nothing is polled until it ends. */
+    private Map<TopicIdPartition, Long> searchPosition = Map.of();
+
     private int steps;
 
-    /** Messages of QoS 0 below these offsets were published while the client was offline, and are left out. */
+    /** Messages of QoS 0 below these offsets were published while the client was offline, and are left out unless they are retained. */
     private Map<TopicIdPartition, Long> offlineUntil = Map.of();
 
     private long bytes;
@@ -107,23 +113,33 @@ final class Subscriptions {
     }
 
     /**
-     * Call once the heads are synced. The filters are added before the retained messages are synced, and a publisher retains a message
-     * before it appends it, so the subscriber gets the newest message of each topic in at least one of the two ways. SUBACK
-     * waits for that sync, so that its checkpoint shows which retained messages are older than the subscription.
+     * Call once the heads are synced. The filters are added before the retained messages are synced, so the subscriber gets the newest
+     * message of each topic from one of the two. SUBACK waits for that sync, so that its checkpoint shows which retained messages are
+     * older than the subscription.
      *
      * @param done runs when SUBACK is in the outbox, perhaps inside this call
      */
     void subscribe(ClientPacket.Subscribe packet, Runnable done) {
-        Map<TopicIdPartition, Long> heads = source.heads();
-        Map<TopicIdPartition, Long> start = beyond(heads, source.position());
+        List<Subscription> added = new ArrayList<>();
+        List<Subscription> repeated = new ArrayList<>();
         List<ReasonCode> codes = new ArrayList<>();
         Reason firstRefusal = null;
         for (Filter filter : packet.filters()) {
             Reason refusal = refusal(filter.text());
-            boolean isShared = TopicFilters.isShared(filter.text());
-            codes.add(refusal != null ? refusal.code() : add(filter, packet.identifier(), isShared ? heads : start));
+            if (refusal == null) {
+                List<Subscription> kind = byFilter.containsKey(filter.text()) ? repeated : added;
+                Subscription subscription = add(filter, packet.identifier());
+                kind.add(subscription);
+                codes.add(ReasonCode.granted(subscription.qos));
+            } else codes.add(refusal.code());
             if (firstRefusal == null) firstRefusal = refusal;
         }
+        // The filters are in place, so they match every record from these heads on.
+        Map<TopicIdPartition, Long> heads = source.heads();
+        Map<TopicIdPartition, Long> unread = beyond(heads, source.position());
+        for (Subscription each : added)
+            Objects.requireNonNull(byFilter.get(each.filter)).start = each.isShared() ? heads : unread;
+        for (Subscription each : repeated) if (each.retainedAfter != null) each.repeatedAt = unread;
         if (firstRefusal != null) parts.link().log(firstRefusal);
         ServerPacket ack =
                 new ServerPacket.SubAck(packet.packetId(), codes, firstRefusal == null ? "" : firstRefusal.text());
@@ -188,6 +204,7 @@ final class Subscriptions {
             if (wide.size() >= SHARED_SEARCH_MIN) all = wide;
         }
         for (Subscription each : all) retainedDue = SmallMaps.without(retainedDue, each.filter);
+        searchPosition = source.position();
         return new RetainedSearch(source.retained(), all);
     }
 
@@ -203,13 +220,24 @@ final class Subscriptions {
             Subscription subscription = found.subscription();
             RetainedMessage next = found.retained();
             Message message = next.message();
-            Delivery.Retained retained = new Delivery.Retained(message.topic(), subscription.retainedEnd);
-            if (retained.comesFromLog(next, subscription.qos) || (subscription.noLocal && isOwn(message))) continue;
+            Origin origin = next.origin();
+            Delivery.Retained retained =
+                    new Delivery.Retained(message.topic(), origin == null ? subscription.retainedEnd : origin.offset());
+            boolean comesFromLog =
+                    origin == null ? retained.comesFromLog(next, subscription.qos) : isUnread(origin, subscription);
+            if (comesFromLog || (subscription.noLocal && isOwn(message))) continue;
             int qos = Math.min(subscription.qos, message.qos());
             if (isWanted(message, null))
                 return new WithMessage(new Delivery(qos, true, subscription.identifiers, retained), message);
         }
         return null;
+    }
+
+    /** Such a message comes in its order. If it were sent now, the older messages of its topic would follow it. */
+    private boolean isUnread(Origin origin, Subscription subscription) {
+        return searchPosition.containsKey(origin.partition())
+                && !origin.isBelow(searchPosition)
+                && !origin.isBelow(subscription.start);
     }
 
     private @Nullable WithMessage nextLogged() {
@@ -235,13 +263,44 @@ final class Subscriptions {
             if (subscription == null || isBelow(record, subscription.start)) continue;
             if (subscription.noLocal && isOwn(message)) continue;
             qos = Math.max(qos, Math.min(subscription.qos, message.qos()));
-            retain |= subscription.retainAsPublished && message.retain();
+            retain |= message.retain()
+                    && (subscription.retainAsPublished
+                            || (isBelow(record, subscription.repeatedAt) && isRetainedNow(record)));
             if (subscription.identifiers.isEmpty()) continue;
             if (identifiers.isEmpty()) identifiers = new ArrayList<>(1);
             identifiers.addAll(subscription.identifiers);
         }
-        if (qos < 0 || (qos == 0 && isBelow(record, offlineUntil))) return null;
+        if (qos < 0 || (message.retain() && isLate(record, message))) return null;
+        if (qos == 0 && isBelow(record, offlineUntil) && (!message.retain() || isReplaced(record, message)))
+            return null;
         return new Delivery(qos, retain, identifiers, new Delivery.Logged(record.partition(), record.offset()));
+    }
+
+    private boolean isRetainedNow(SharedRecord record) {
+        RetainedMessage current = source.retained().get(record.name());
+        return current != null && origin(record).equals(current.origin());
+    }
+
+    private boolean isReplaced(SharedRecord record, Message message) {
+        RetainedMessage current = source.retained().get(record.name());
+        if (current == null) return false;
+        Origin origin = current.origin();
+        return origin != null
+                ? origin.isAfter(origin(record))
+                : !current.message().payload().equals(message.payload());
+    }
+
+    /** Whether the record was under way when its connection was taken over, and has arrived after the successor's value. */
+    private boolean isLate(SharedRecord record, Message message) {
+        RetainedMessage current = source.retained().get(record.name());
+        return current != null
+                && current.origin() != null
+                && origin(record).isAfter(current.origin())
+                && current.overrides(message, Generation.of(record.record()));
+    }
+
+    private static Origin origin(SharedRecord record) {
+        return new Origin(record.partition(), record.offset());
     }
 
     private @Nullable WithMessage nextShared() {
@@ -278,7 +337,7 @@ final class Subscriptions {
     }
 
     /** A subscription that replaces one of the same filter keeps its start, so that no message is lost (3.8.4). */
-    private ReasonCode add(Filter filter, int identifier, Map<TopicIdPartition, Long> start) {
+    private Subscription add(Filter filter, int identifier) {
         Subscription replaced = byFilter.get(filter.text());
         boolean isShared = TopicFilters.isShared(filter.text());
         Subscription subscription = new Subscription(MqttStoredSubscription.newBuilder()
@@ -288,7 +347,7 @@ final class Subscriptions {
                 .setRetainAsPublished(filter.retainAsPublished())
                 .setIdentifier(identifier)
                 .build());
-        subscription.start = replaced == null ? start : replaced.start;
+        if (replaced != null) subscription.start = replaced.start;
         boolean wantsRetained = filter.retainHandling() == RetainHandling.ALWAYS
                 || (filter.retainHandling() == RetainHandling.IF_NEW && replaced == null);
         if (wantsRetained && !isShared) subscription.retainedAfter = "";
@@ -298,7 +357,7 @@ final class Subscriptions {
         }
         put(subscription);
         if (replaced == null) source.add(filter.text());
-        return ReasonCode.granted(subscription.qos);
+        return subscription;
     }
 
     private void put(Subscription subscription) {

@@ -20,6 +20,12 @@ public record Owners(String clientId, List<Owner> all) {
         return current;
     }
 
+    /** Whether the connection is online, and no newer one has taken over the session. */
+    public boolean isHeldBy(long token) {
+        Owner current = current();
+        return current != null && current.token() == token && current.isOnline();
+    }
+
     public boolean hasNewerThan(Owner owner) {
         for (Owner other : all) if (other.generation() > owner.generation()) return true;
         return false;

@@ -21,8 +21,10 @@ public record Reaper(Nodes nodes, LongPredicate isOpenHere, long claimTimeoutMil
     /**
      * The shell publishes the will, if there is one, and then writes the changes. It reviews the client id again only when its table
      * has them, or the task has failed.
+     *
+     * @param generation of the will's connection
      */
-    public record Task(@Nullable Message will, List<StateChange> changes) {}
+    public record Task(@Nullable Message will, long generation, List<StateChange> changes) {}
 
     /** Null if this node has nothing to do for the client id now. */
     public @Nullable Task review(Owners owners, long nowMillis) {
@@ -38,7 +40,7 @@ public record Reaper(Nodes nodes, LongPredicate isOpenHere, long claimTimeoutMil
             else if (!isObsolete && nodes.isAlive(owner.presence().getNode())) isClaimed = true;
         }
         Message will = current != null && isMine ? review(owners, current, isClaimed, nowMillis, changes) : null;
-        return changes.isEmpty() ? null : new Task(will, changes);
+        return changes.isEmpty() ? null : new Task(will, current == null ? -1 : current.generation(), changes);
     }
 
     /** The will is announced before it is published, so that a new connection can wait for it and publish its own messages after it. */

@@ -24,7 +24,7 @@ public final class RestoredState {
 
     private final SessionTable sessions = new SessionTable();
     private final Map<StateKey, MqttStoredRoute> routes = new LinkedHashMap<>();
-    private final Map<StateKey, MqttSharePosition> shares = new LinkedHashMap<>();
+    private final Map<StateKey, MqttSharePosition> positions = new LinkedHashMap<>();
     private final Map<StateKey, StateChange> rules = new LinkedHashMap<>();
 
     /** Call for every record of the backup's state topic, in order. Skips invalid records, as a node does. */
@@ -37,7 +37,7 @@ public final class RestoredState {
             switch (key.kind()) {
                 case PRESENCE, SESSION -> sessions.apply(offset, change);
                 case ROUTE -> put(routes, key, value == null ? null : MqttStoredRoute.parseFrom(value));
-                case SHARE -> put(shares, key, value == null ? null : MqttSharePosition.parseFrom(value));
+                case SHARE, RETAINED -> put(positions, key, value == null ? null : MqttSharePosition.parseFrom(value));
                 case RULE -> put(rules, key, value == null ? null : change);
                 case NODE -> {}
             }
@@ -57,7 +57,7 @@ public final class RestoredState {
                 .clearStart()
                 .addAllStart(translated(route.getStartList(), translation))
                 .build())));
-        shares.forEach((key, share) -> records.add(key.set(MqttSharePosition.newBuilder()
+        positions.forEach((key, share) -> records.add(key.set(MqttSharePosition.newBuilder()
                 .addAllPosition(translated(share.getPositionList(), translation))
                 .build())));
         for (Owners owners : sessions.from("")) {

@@ -21,13 +21,14 @@ public final class RetainedLimit {
     /** A message that has not come back after this time was not written. */
     private static final long RESERVATION_MILLIS = 120_000;
 
-    private record Reservation(long weight, long growth, long sinceMillis) {}
+    private record Reservation(long weight, long growth, boolean isSmall, long sinceMillis) {}
 
     private final RetainedMessages messages;
     private final long bytesMax;
     private final IntSupplier nodes;
     private final Map<String, Reservation> byTopic = new HashMap<>();
-    private long reservedBytes;
+    private long smallBytes;
+ private long largeBytes;
 
     /** @param nodes how many nodes admit messages; each of them may have as much under way as this one */
     public RetainedLimit(RetainedMessages messages, long bytesMax, IntSupplier nodes) {
@@ -41,17 +42,21 @@ public final class RetainedLimit {
         long growth = growth(message);
         if (growth <= 0) return null;
         Reservation earlier = byTopic.get(message.topic());
-        long own = earlier == null ? 0 : earlier.growth();
-        if (!fits(message, (reservedBytes - own) * Math.max(1, nodes.getAsInt())))
+        boolean isSmall = isSmall(message);
+        // Large messages stay within the limit on all nodes together, so they never use up the reserve of the small ones.
+        int factor = Math.max(1, nodes.getAsInt());
+        long underWay = factor * smallBytes + (isSmall ? 1 : factor) * largeBytes - (earlier == null ? 0 : earlier.growth());
+        if (!fits(message, underWay))
             return isUnacknowledgedReplacement(message)
                     ? null
                     : new Reason(
                             ReasonCode.QUOTA_EXCEEDED,
                             "the retained messages have reached their limit of " + bytesMax
                                     + " bytes (akkord.mqtt.retained-size-max)");
-        if (growth >= own) {
-            byTopic.put(message.topic(), new Reservation(RetainedMessages.weight(message), growth, nowMillis));
-            reservedBytes += growth - own;
+        if (earlier == null || growth >= earlier.growth()) {
+            Reservation next = new Reservation(RetainedMessages.weight(message), growth, isSmall, nowMillis);
+            count(byTopic.put(message.topic(), next), -1);
+            count(next, 1);
         }
         return null;
     }
@@ -62,25 +67,34 @@ public final class RetainedLimit {
      */
     public synchronized boolean arrived(Message message) {
         Reservation own = byTopic.get(message.topic());
-        if (own != null && own.weight() <= RetainedMessages.weight(message)) {
-            byTopic.remove(message.topic());
-            reservedBytes -= own.growth();
-        }
+        if (own != null && own.weight() <= RetainedMessages.weight(message)) count(byTopic.remove(message.topic()), -1);
         long growth = growth(message);
         if (growth <= 0) return true;
         return isUnacknowledgedReplacement(message) ? fits(message, 0) : messages.bytes() + growth <= 2 * bytesMax;
     }
 
     public synchronized void expireReservations(long nowMillis) {
-        byTopic.values().removeIf(each -> nowMillis - each.sinceMillis() >= RESERVATION_MILLIS);
-        reservedBytes = byTopic.values().stream().mapToLong(Reservation::growth).sum();
+        byTopic.values().removeIf(each -> {
+            boolean hasExpired = nowMillis - each.sinceMillis() >= RESERVATION_MILLIS;
+            if (hasExpired) count(each, -1);
+            return hasExpired;
+        });
+    }
+
+    private void count(@Nullable Reservation reservation, int sign) {
+        if (reservation == null) return;
+        if (reservation.isSmall()) smallBytes += sign * reservation.growth();
+        else largeBytes += sign * reservation.growth();
     }
 
     private boolean fits(Message message, long bytesUnderWay) {
+        return messages.bytes() + bytesUnderWay + growth(message) <= bytesMax + (isSmall(message) ? bytesMax / 4 : 0);
+    }
+
+    private boolean isSmall(Message message) {
         long growth = growth(message);
-        boolean isSmall = messages.bytesOf(message.publisher()) + growth <= SMALL_PUBLISHER_BYTES
+        return messages.bytesOf(message.publisher()) + growth <= SMALL_PUBLISHER_BYTES
                 || (growth <= SMALL_GROWTH_BYTES && messages.get(message.topic()) != null);
-        return messages.bytes() + bytesUnderWay + growth <= bytesMax + (isSmall ? bytesMax / 4 : 0);
     }
 
     private boolean isUnacknowledgedReplacement(Message message) {

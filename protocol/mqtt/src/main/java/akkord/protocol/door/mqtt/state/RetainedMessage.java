@@ -1,10 +1,30 @@
 package akkord.protocol.door.mqtt.state;
 
 import akkord.protocol.door.mqtt.packet.Message;
-import akkord.protocol.door.mqtt.packet.MessageRecords;
+import org.jspecify.annotations.Nullable;
 
 /**
+ * A topic's retained message. Below feature level 5 it has a {@code sentAt}, and from then on an {@code origin}.
+ *
  * @param sentAt for a QoS 2 message from a persistent session, the end of the topic of retained messages when it was first sent;
  *     otherwise {@link MessageRecords#UNDATED}
+ * @param generation of the connection that has published it
  */
-public record RetainedMessage(Message message, long sentAt) {}
+public record RetainedMessage(
+        Message message,
+        long sentAt,
+        @Nullable Origin origin,
+        @Nullable Generation generation) {
+
+    public RetainedMessage(Message message, long sentAt) {
+        this(message, sentAt, null, null);
+    }
+
+    /** Whether this message comes from a later connection of the same client. */
+    public boolean overrides(Message other, @Nullable Generation itsGeneration) {
+        return generation != null
+                && itsGeneration != null
+                && generation.isAfter(itsGeneration)
+                && message.publisher().equals(other.publisher());
+    }
+}

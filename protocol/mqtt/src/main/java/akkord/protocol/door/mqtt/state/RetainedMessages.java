@@ -42,9 +42,9 @@ public final class RetainedMessages {
     }
 
     /** A message with an empty payload removes the topic's retained message. */
-    public void set(Message message, long sentAt) {
+    public void set(RetainedMessage next) {
+        Message message = next.message();
         String key = key(message.topic());
-        RetainedMessage next = new RetainedMessage(message, sentAt);
         boolean removes = message.payload().isEmpty();
         account(removes ? byKey.remove(key) : byKey.put(key, next), -1);
         if (!removes) account(next, 1);
@@ -94,10 +94,15 @@ public final class RetainedMessages {
         return levels;
     }
 
-    public void removeExpired(long nowMillis) {
+    /** Returns the topics of the removed messages. */
+    List<String> removeExpired(long nowMillis) {
+        List<String> topics = new ArrayList<>();
         byKey.forEach((key, retained) -> {
-            if (retained.message().hasExpired(nowMillis) && byKey.remove(key, retained)) account(retained, -1);
+            if (!retained.message().hasExpired(nowMillis) || !byKey.remove(key, retained)) return;
+            account(retained, -1);
+            topics.add(retained.message().topic());
         });
+        return topics;
     }
 
     public void clear() {

@@ -5,6 +5,7 @@ import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.grpc.v1.MqttStoredRoute;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,6 +67,11 @@ public final class Routes {
         }
         topics.add(defaultTopic);
         return topics;
+    }
+
+    /** The default topic and those of the active routes. */
+    public Set<String> topics() {
+        return Collections.unmodifiableSet(activeTopics);
     }
 
     public boolean isRouted(String topic) {

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.door.mqtt.packet.ClientPacket;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.grpc.v1.MqttPresence.Phase;
@@ -40,6 +41,17 @@ public final class SessionTable {
     private long completeFrom;
 
     private boolean isLoaded;
+
+    private final long expirySecondsMax;
+
+    public SessionTable() {
+        this(ClientPacket.FOREVER_SECONDS);
+    }
+
+    /** @param expirySecondsMax also applies to sessions that were stored with a longer expiry */
+    public SessionTable(long expirySecondsMax) {
+        this.expirySecondsMax = expirySecondsMax;
+    }
 
     /** Call for every record of the topic, of any kind, before {@link #apply}. */
     public void reached(long offset) {
@@ -94,6 +106,8 @@ public final class SessionTable {
         MqttPresence.Builder shared = parsed.toBuilder()
                 .setPrincipal(common(String.class, parsed.getPrincipal()))
                 .setAddress(common(String.class, parsed.getAddress()));
+        if (Integer.toUnsignedLong(parsed.getSessionExpirySeconds()) > expirySecondsMax)
+            shared.setSessionExpirySeconds((int) expirySecondsMax);
         if (parsed.hasNode()) shared.setNode(common(MqttNode.class, parsed.getNode()));
         return shared.build();
     }

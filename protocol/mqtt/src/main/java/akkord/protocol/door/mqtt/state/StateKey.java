@@ -23,7 +23,8 @@ public record StateKey(Kind kind, String name, String qualifier) {
         ROUTE,
         RULE,
         NODE,
-        SHARE
+        SHARE,
+        RETAINED
     }
 
     public static StateKey presence(String clientId, long token) {
@@ -48,6 +49,11 @@ public record StateKey(Kind kind, String name, String qualifier) {
 
     public static StateKey share(String sharedFilter) {
         return new StateKey(Kind.SHARE, sharedFilter, "");
+    }
+
+    /** The position in the routed topics up to which the retained messages are saved. */
+    public static StateKey retainedPosition() {
+        return new StateKey(Kind.RETAINED, "", "");
     }
 
     /** Empty for a key of a kind that this version does not know. */

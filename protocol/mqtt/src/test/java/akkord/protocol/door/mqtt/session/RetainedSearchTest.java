@@ -3,6 +3,7 @@ package akkord.protocol.door.mqtt.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.grpc.v1.MqttStoredSubscription;
 import com.google.protobuf.ByteString;
@@ -19,7 +20,8 @@ class RetainedSearchTest {
         RetainedMessages messages = new RetainedMessages();
         for (int number = 0; number < DEVICES; number++) {
             String topic = "fleet/" + number + "/alarm" + number % 2000;
-            messages.set(new Message(topic, ByteString.copyFromUtf8("1"), 0, true, Message.Properties.NONE, ""), 0);
+            messages.set(new RetainedMessage(
+                    new Message(topic, ByteString.copyFromUtf8("1"), 0, true, Message.Properties.NONE, ""), 0));
         }
         List<Subscription> subscriptions = IntStream.range(0, 1000)
                 .mapToObj(number -> new Subscription(MqttStoredSubscription.newBuilder()

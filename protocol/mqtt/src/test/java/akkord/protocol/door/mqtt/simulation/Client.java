@@ -56,6 +56,9 @@ final class Client {
     /** For each message number, the connection that first sent it. */
     final Map<Integer, Integer> firstSentOn = new HashMap<>();
 
+    /** For each topic, the last payload that was published with the retain flag and has reached the application. */
+    final Map<String, String> lastValues = new HashMap<>();
+
     private final World world;
     private final Cluster cluster;
     private final Map<Integer, Sent> unacknowledged = new LinkedHashMap<>();
@@ -66,6 +69,7 @@ final class Client {
     private @Nullable Connection connection;
     private boolean hasSession;
     private int subscribes;
+    private int values;
     boolean isConnected;
     boolean isSubscribed;
 
@@ -127,6 +131,11 @@ final class Client {
         if (connection != null && connection.node.equals(node)) lose();
     }
 
+    /** A value at QoS 0, on a topic that all clients write. It may be lost on its way, in either direction. */
+    void publishValue() {
+        if (isConnected) send(new ClientPacket.Publish(message("live/all", id + " says " + values++, 0, true), 0, 0));
+    }
+
     /** Packet ids are reused as early as the specification allows. */
     void publish() {
         if (!isConnected || unacknowledged.size() == IN_FLIGHT_MAX) return;
@@ -135,7 +144,11 @@ final class Client {
         List<Client> dueTo =
                 cluster.clients.stream().filter(client -> client.isSubscribed).toList();
         Sent next = new Sent(
-                message("live/" + id, id + ":" + sent.size(), 1 + world.random.nextInt(2), world.oneIn(2)),
+                message(
+                        world.oneIn(3) ? "live/all" : "live/" + id,
+                        id + ":" + sent.size(),
+                        1 + world.random.nextInt(2),
+                        world.oneIn(2)),
                 sent.size(),
                 dueTo);
         sent.add(next);
@@ -192,7 +205,8 @@ final class Client {
     }
 
     private void onPublish(ServerPacket.Publish publish) {
-        if (publish.qos() == 1 || awaitingPubRel.add(publish.packetId())) deliver(publish);
+        if (publish.qos() < 2 || awaitingPubRel.add(publish.packetId())) deliver(publish);
+        if (publish.qos() == 0) return;
         send(
                 publish.qos() == 1
                         ? new ClientPacket.PubAck(publish.packetId())
@@ -201,6 +215,7 @@ final class Client {
 
     private void deliver(ServerPacket.Publish publish) {
         String payload = publish.message().payload().toStringUtf8();
+        if (publish.message().retain()) lastValues.put(publish.message().topic(), payload);
         int times = received.merge(payload, 1, Integer::sum);
         Sent message = cluster.byPayload.get(payload);
         boolean isAfterSubAck = message != null && message.dueTo.contains(this);
@@ -217,7 +232,7 @@ final class Client {
                 ? retainedCopies.merge(payload, 1, Integer::sum)
                 : times - retainedCopies.getOrDefault(payload, 0);
         int allowed = publish.retain() ? subscribes : 1;
-        world.check(publish.qos() == 1 || copies <= allowed, id, "gets", payload, "twice at QoS 2");
+        world.check(publish.qos() < 2 || copies <= allowed, id, "gets", payload, "twice at QoS 2");
         if (message == null || times > 1 || !isAfterSubAck || publish.retain()) return;
         Integer last = lastNumbers.put(publish.message().publisher(), message.number);
         world.check(last == null || last < message.number, id, "gets", payload, "after number", String.valueOf(last));

@@ -4,6 +4,7 @@ import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
+import akkord.protocol.door.mqtt.state.RetainedMessages;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -44,6 +45,7 @@ final class Cluster {
         for (int step = 0; step < STEPS; step++) if (world.oneIn(8) || !world.step()) disturb();
         calmDown();
         clients.forEach(this::checkMessages);
+        if (!logs.isLevelFour) checkCurrentValues();
         killAllConnections();
         clients.forEach(this::checkWills);
         checkTables();
@@ -54,7 +56,8 @@ final class Cluster {
         Node node = world.anyOf(nodes);
         int choice = world.random.nextInt(100);
         if (!client.hasSocket() && !node.isDead) client.connect(node);
-        else if (choice < 66) client.publish();
+        else if (choice < 58) client.publish();
+        else if (choice < 66) client.publishValue();
         else if (choice < 70) node.hasSlowWrites = !node.hasSlowWrites && !node.isDead;
         else if (choice < 77) client.lose();
         else if (choice < 79) client.disconnect();
@@ -143,11 +146,71 @@ final class Cluster {
         }
     }
 
+    /**
+     * All nodes have the same retained messages, and each is the last value that every subscriber has got. A value of QoS 0 may have been
+     * lost with a connection. A message of an earlier connection never ends
+     * up replacing that of a later one, except at QoS 2, where the later connection may have resent it.
+     */
+    private void checkCurrentValues() {
+        RetainedMessages retained = nodes.get(0).retained;
+        for (RetainedMessage each = retained.after("");
+                each != null;
+                each = retained.after(each.message().topic())) {
+            Message current = each.message();
+            String payload = current.payload().toStringUtf8();
+            for (Node node : nodes)
+                world.check(
+                        each.equals(node.retained.get(current.topic())), "the nodes disagree about", current.topic());
+            for (Client client : clients) {
+                String last = client.lastValues.get(current.topic());
+                world.check(
+                        payload.equals(last) || current.qos() == 0,
+                        client.id,
+                        "has",
+                        String.valueOf(last),
+                        "instead of",
+                        payload);
+            }
+        }
+        for (Client client : clients) {
+            RetainedMessage current = retained.get("live/" + client.id);
+            Client.Sent kept = current == null
+                    ? null
+                    : byPayload.get(current.message().payload().toStringUtf8());
+            if (kept == null || kept.message.qos() == 2) continue;
+            for (Client.Sent later : client.sent.subList(kept.number + 1, client.sent.size()))
+                world.check(
+                        !later.message.retain()
+                                || later.message.qos() == 2
+                                || !later.message.topic().equals(kept.message.topic()),
+                        kept.payload(),
+                        "has replaced",
+                        later.payload());
+        }
+        checkReturningSubscriber();
+    }
+
+    /** A value of QoS 0 follows one of QoS 1 while a subscriber is away. */
+    private void checkReturningSubscriber() {
+        Client away = clients.get(0);
+        away.disconnect();
+        world.settle();
+        logs.append(Client.message("live/door", "offline", 1, true), null);
+        logs.append(Client.message("live/door", "online", 0, true), null);
+        world.settle();
+        away.connect(world.anyOf(nodes));
+        rest(2500);
+        world.check(
+                "online".equals(away.lastValues.get("live/door")),
+                away.id,
+                "has missed the current value while it was away");
+    }
+
     /** Every subscriber has the topic's last retained message, whether it was published before or after the SUBSCRIBE. */
     private void checkNewestRetained(Client publisher) {
         Message last = null;
         for (RetainedMessage each : logs.retained)
-            if (each.message().publisher().equals(publisher.id)) last = each.message();
+            if (each.message().topic().equals("live/" + publisher.id)) last = each.message();
         if (last == null) return;
         String payload = last.payload().toStringUtf8();
         // Resent messages of QoS 1 are appended again and those of QoS 2 are not, so the log may end with another

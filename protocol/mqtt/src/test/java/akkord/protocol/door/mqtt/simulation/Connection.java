@@ -16,8 +16,10 @@ import akkord.protocol.door.mqtt.session.SessionSettings;
 import akkord.protocol.door.mqtt.session.StateLog;
 import akkord.protocol.door.mqtt.session.Subscribing;
 import akkord.protocol.door.mqtt.state.Checkpoint;
+import akkord.protocol.door.mqtt.state.Generation;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
@@ -28,6 +30,7 @@ import akkord.protocol.grpc.v1.MqttSession;
 import akkord.protocol.grpc.v1.MqttSlot;
 import akkord.protocol.services.fanout.core.Inbox;
 import akkord.protocol.services.fanout.core.Match;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
@@ -70,6 +73,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
     private final Map<Integer, MqttInFlight> beforePubRec = new HashMap<>();
     private @Nullable Owners lastOwners;
     private long producerId = -1;
+    private long generation;
     private int nextSequence;
     private int unread;
     private boolean isBroken;
@@ -182,12 +186,26 @@ final class Connection implements ClientLink, StateLog, Publishing {
     }
 
     @Override
+    public void claimed(long ownGeneration) {
+        generation = ownGeneration;
+    }
+
+    @Override
+    public int packetBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
     public @Nullable Reason refusal(Message message) {
         return null;
     }
 
     @Override
     public void retain(Message message, OptionalLong sentAt, Consumer<Outcome> done) {
+        if (!logs.isLevelFour) {
+            run(() -> done.accept(Outcome.WRITTEN));
+            return;
+        }
         boolean isRedated = world.fault == Fault.DATES_RESENT_RETAINED_ANEW && sentAt.isPresent();
         publish(
                 node.toRetained,
@@ -198,7 +216,10 @@ final class Connection implements ClientLink, StateLog, Publishing {
     @Override
     public void append(Message message, Consumer<Outcome> done) {
         boolean isEarly = world.fault == Fault.ACKNOWLEDGES_BEFORE_WRITING;
-        publish(node.toMessages, () -> logs.append(message), isEarly ? late -> {} : done);
+        publish(
+                node.toMessages,
+                () -> logs.append(message, new Generation(0, generation)),
+                isEarly ? late -> {} : done);
         if (isEarly) run(() -> done.accept(Outcome.WRITTEN));
     }
 
@@ -225,7 +246,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
 
     @Override
     public void publishWill(Message will, Consumer<Outcome> done) {
-        publish(node.toMessages, () -> logs.append(will), done);
+        publish(node.toMessages, () -> logs.append(will, new Generation(0, generation - 1)), done);
     }
 
     private void publish(World.Channel channel, Runnable append, Consumer<Outcome> done) {
@@ -369,7 +390,11 @@ final class Connection implements ClientLink, StateLog, Publishing {
 
         @Override
         public RetainedMessages retained() {
-            return node.retained;
+            if (world.fault != Fault.KNOWS_NO_NEWER_RETAINED) return node.retained;
+            RetainedMessages outdated = new RetainedMessages();
+            logs.retained.forEach(outdated::set);
+            for (Message each : Lists.reverse(logs.all)) if (each.retain()) outdated.set(new RetainedMessage(each, -1));
+            return outdated;
         }
 
         @Override

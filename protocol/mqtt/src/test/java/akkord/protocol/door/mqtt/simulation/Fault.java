@@ -21,6 +21,15 @@ enum Fault {
     TAKES_OLD_RETAINED_END,
     /** A resent QoS 2 message is taken for newer than a subscription, although its record is older. */
     DATES_RESENT_RETAINED_ANEW,
+    /** The retained messages of one topic are spread over partitions, which subscribers read in any order. */
+    PARTITIONS_RETAINED_BY_CLIENT,
+
+    /** A record does not show which connection of its client has written it. */
+    OMITS_GENERATIONS,
+
+    /** A topic keeps its first retained message. */
+    KNOWS_NO_NEWER_RETAINED,
+
     /** A checkpoint has the node's position instead of the session's. */
     STORES_HEADS,
     /** A session acts on a checkpoint that it has not read back. */

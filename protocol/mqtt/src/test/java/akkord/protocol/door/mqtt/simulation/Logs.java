@@ -4,12 +4,16 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.state.Generation;
+import akkord.protocol.door.mqtt.state.Origin;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.MqttSlot;
 import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.services.fanout.core.Ordering;
+import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The cluster's committed records, which no fault loses. */
 final class Logs {
@@ -30,7 +35,16 @@ final class Logs {
     final List<List<FetchedRecord>> messages = List.of(new ArrayList<>(), new ArrayList<>());
     final List<RetainedMessage> retained = new ArrayList<>();
     private final Map<Long, Integer> nextSequences = new HashMap<>();
+    private final Map<String, Map<Integer, Long>> lastOffsets = new HashMap<>();
+    private final Map<Origin, List<Predecessor>> predecessors = new HashMap<>();
     private final World world;
+
+    /** The messages of all partitions, in the order in which they were committed. */
+    final List<Message> all = new ArrayList<>();
+
+    /** At feature level 4 the topic of retained messages decides which one a topic has. */
+    final boolean isLevelFour;
+
     private final Runnable onAppend;
     long stateEnd;
     long producerIds;
@@ -38,6 +52,7 @@ final class Logs {
     Logs(World world, Runnable onAppend) {
         this.world = world;
         this.onAppend = onAppend;
+        isLevelFour = world.oneIn(3);
     }
 
     static int partitionOf(String clientId) {
@@ -52,17 +67,47 @@ final class Logs {
         onAppend.run();
     }
 
+    /** A record's timestamp is its partition here. */
+    Ordering ordering() {
+        return new Ordering() {
+            @Override
+            public List<Predecessor> predecessors(FetchedRecord record) {
+                return predecessors.getOrDefault(
+                        new Origin(PARTITIONS.get((int) record.getTimestampMs()), record.getOffset()), List.of());
+            }
+
+            @Override
+            public boolean willBeRead(TopicIdPartition partition) {
+                return true;
+            }
+        };
+    }
+
     void retain(Message message, OptionalLong sentAt) {
         retained.add(new RetainedMessage(message, sentAt.orElse(MessageRecords.UNDATED)));
         onAppend.run();
     }
 
-    void append(Message message) {
-        List<FetchedRecord> log = messages.get(partitionOf(message.publisher()));
+    void append(Message message, @Nullable Generation generation) {
+        boolean isByTopic = message.retain() && !isLevelFour && world.fault != Fault.PARTITIONS_RETAINED_BY_CLIENT;
+        int partition = partitionOf(isByTopic ? message.topic() : message.publisher());
+        List<FetchedRecord> log = messages.get(partition);
         NewRecord record = MessageRecords.record(message);
+        if (generation != null && message.retain() && !isLevelFour && world.fault != Fault.OMITS_GENERATIONS)
+            record = generation.addTo(record);
+        // A node orders the records of one connection across partitions. Here those of one client are ordered.
+        Map<Integer, Long> earlier = lastOffsets.computeIfAbsent(message.publisher(), first -> new HashMap<>());
+        predecessors.put(
+                new Origin(PARTITIONS.get(partition), log.size()),
+                earlier.entrySet().stream()
+                        .map(each -> new Predecessor(PARTITIONS.get(each.getKey()), each.getValue()))
+                        .toList());
+        earlier.put(partition, (long) log.size());
+        all.add(message);
         world.trace("append", log.size(), message.payload().toStringUtf8());
         log.add(FetchedRecord.newBuilder()
                 .setOffset(log.size())
+                .setTimestampMs(partition)
                 .setKey(record.getKey())
                 .setValue(record.getValue())
                 .addAllHeaders(record.getHeadersList())
@@ -75,13 +120,14 @@ final class Logs {
         world.check(slot.getSequence() <= next, "a slot leaves a gap in its producer's sequence:", slot);
         if (slot.getSequence() < next && world.fault != Fault.IGNORES_SLOTS) return;
         nextSequences.put(slot.getProducerId(), Math.max(next, slot.getSequence() + 1));
-        append(message);
+        append(message, null);
     }
 
     /** The payloads of a client's records, in their order. */
     List<String> payloadsOf(String clientId) {
-        return messages.get(partitionOf(clientId)).stream()
-                .map(record -> record.getValue().toStringUtf8())
+        return all.stream()
+                .filter(message -> message.publisher().equals(clientId))
+                .map(message -> message.payload().toStringUtf8())
                 .toList();
     }
 

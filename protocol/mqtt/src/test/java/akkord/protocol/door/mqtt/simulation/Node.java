@@ -2,13 +2,17 @@ package akkord.protocol.door.mqtt.simulation;
 
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.door.mqtt.state.Generation;
 import akkord.protocol.door.mqtt.state.Nodes;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
+import akkord.protocol.door.mqtt.state.RetainedLimit;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.door.mqtt.state.RetainedTable;
 import akkord.protocol.door.mqtt.state.SessionTable;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -16,7 +20,6 @@ import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.HeldBytes;
-import akkord.protocol.services.fanout.core.Ordering;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,6 +39,9 @@ final class Node implements Nodes {
     final Cluster cluster;
     final SessionTable table = new SessionTable();
     final RetainedMessages retained = new RetainedMessages();
+    private final RetainedTable retainedTable =
+            new RetainedTable(retained, new RetainedLimit(retained, 1 << 30, () -> 1));
+    private final int[] appliedOffsets = new int[Logs.PARTITIONS.size()];
     final Map<Long, Connection> connections = new LinkedHashMap<>();
     final Dispatcher dispatcher;
 
@@ -75,7 +81,7 @@ final class Node implements Nodes {
         dispatcher = new Dispatcher(
                 FilterSyntax.MQTT,
                 (topic, record) -> record.getKey().toStringUtf8(),
-                Ordering.NONE,
+                cluster.logs.ordering(),
                 new HeldBytes(8000, 2000));
         for (TopicIdPartition partition : Logs.PARTITIONS)
             dispatcher.addPartition("mqtt", partition, 0, log(partition).size());
@@ -154,7 +160,7 @@ final class Node implements Nodes {
             write(
                     toMessages,
                     () -> false,
-                    () -> cluster.logs.append(will),
+                    () -> cluster.logs.append(will, new Generation(0, task.generation())),
                     outcome -> post(() -> {
                         if (outcome instanceof Outcome.Written) update(clientId, task.changes());
                         else reviewing.remove(clientId);
@@ -171,11 +177,18 @@ final class Node implements Nodes {
     void readRetained() {
         while (retainedOffset < cluster.logs.retained.size()) {
             RetainedMessage next = cluster.logs.retained.get(retainedOffset++);
-            retained.set(next.message(), next.sentAt());
+            retained.set(next);
         }
+        if (cluster.logs.isLevelFour) return;
+        for (TopicIdPartition partition : Logs.PARTITIONS)
+            while (appliedOffsets[partition.partition()] < log(partition).size()) {
+                FetchedRecord record = log(partition).get(appliedOffsets[partition.partition()]++);
+                if (MessageRecords.isRetained(record)) retainedTable.readLogged(partition, record, world.nowMillis);
+            }
     }
 
     void readMessages() {
+        if (!cluster.logs.isLevelFour) readRetained();
         for (TopicIdPartition partition : Logs.PARTITIONS) {
             List<FetchedRecord> log = log(partition);
             int head = Objects.requireNonNull(dispatcher.heads().get(partition)).intValue();

@@ -28,7 +28,7 @@ class FiltersTest {
     @Test
     void theTrieTheRulesAndTheRetainedMessagesMatchAlike() {
         RetainedMessages retained = new RetainedMessages();
-        NAMES.forEach(name -> retained.set(message(name), 0));
+        NAMES.forEach(name -> retained.set(new RetainedMessage(message(name), 0)));
 
         for (String filter : FILTERS) {
             List<String> found = new ArrayList<>();
@@ -68,7 +68,7 @@ class FiltersTest {
     @Test
     void theRetainedTreeIsListedLevelByLevel() {
         RetainedMessages retained = new RetainedMessages();
-        List.of("a", "a/x", "a!", "b/y/z", "/c").forEach(name -> retained.set(message(name), 0));
+        List.of("a", "a/x", "a!", "b/y/z", "/c").forEach(name -> retained.set(new RetainedMessage(message(name), 0)));
 
         assertThat(retained.levels("", null, 9))
                 .extracting(

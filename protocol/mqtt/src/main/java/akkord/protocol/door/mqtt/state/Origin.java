@@ -1,0 +1,41 @@
+package akkord.protocol.door.mqtt.state;
+
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.NewRecord;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The record of a retained message in its routed topic. */
+public record Origin(TopicIdPartition partition, long offset) {
+
+    /** Null if the record of the topic of retained messages has no valid header. */
+    static @Nullable Origin of(FetchedRecord saved) {
+        List<String> parts = MessageRecords.headerParts(saved, MessageRecords.ORIGIN);
+        if (parts.size() != 3) return null;
+        try {
+            return new Origin(
+                    new TopicIdPartition(TopicId.parse(parts.get(0)), Integer.parseInt(parts.get(1))),
+                    Long.parseLong(parts.get(2)));
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+
+    NewRecord addTo(NewRecord record) {
+        return MessageRecords.withHeader(
+                record, MessageRecords.ORIGIN, partition.topic() + ":" + partition.partition() + ":" + offset);
+    }
+
+    /** False for different partitions, which have no order. */
+    public boolean isAfter(Origin other) {
+        return partition.equals(other.partition) && offset > other.offset;
+    }
+
+    public boolean isBelow(Map<TopicIdPartition, Long> position) {
+        return offset < position.getOrDefault(partition, 0L);
+    }
+}
