@@ -716,6 +716,77 @@ class MqttTest {
     }
 
     @Test
+    void anOperatorEndsSessionsByPrefixAndAge() {
+        for (String id : List.of("bulk-1", "bulk-2", "bulky"))
+            connect(client(id).persistent()).disconnect();
+        MqttSocket online = connect(client("bulk-3").persistent());
+        Eventually.holds(
+                "the clients are offline",
+                WITHIN,
+                () -> admin
+                                .call(
+                                        MqttMethods.LIST_CLIENTS,
+                                        ListMqttClientsRequest.newBuilder()
+                                                .setPrefix("bulk-")
+                                                .build())
+                                .getClientsList()
+                                .stream()
+                                .filter(each -> each.getConnected())
+                                .count()
+                        == 1);
+
+        assertThat(node.run("mqtt", "kick", "--prefix=bulk-", "--offline-for=1h", "--end-session")
+                        .succeeded()
+                        .out())
+                .contains("Ended 0 sessions.");
+        assertThat(node.run("mqtt", "kick", "--prefix=bulk-", "--offline-for=0s", "--end-session")
+                        .succeeded()
+                        .out())
+                .contains("Ended 2 sessions.");
+        assertThat(node.run("mqtt", "kick", "--prefix=bulk").succeeded().out()).contains("Disconnected 1 client.");
+        assertThat(online.read().code()).isEqualTo(0x98);
+        assertThat(List.of("bulk-1", "bulk-3", "bulky"))
+                .map(id -> connect(client(id).persistent()).connAck().isSessionPresent)
+                .containsExactly(false, true, true);
+    }
+
+    @Test
+    void aLargeSessionKeepsItsLatestSubscriptions() {
+        MqttSocket first = connect(client("large").persistent());
+        for (String number : numbers(100)) first.subscribe("many/filters/" + number, 1);
+        first.unsubscribe("many/filters/0");
+        first.disconnect();
+        MqttSocket publisher = connect(client(""));
+        for (String number : numbers(100)) publisher.publish("many/filters/" + number, number);
+        assertThat(connect(client("large").persistent()).payloads(99))
+                .isEqualTo(numbers(100).subList(1, 100));
+    }
+
+    @Test
+    void systemTopicsHaveCountersAndEventsAndTakeNoMessages() {
+        MqttSocket counters = connect(client("")).subscribe("$SYS/broker/clients/connected", 1);
+        Packet connected = counters.message();
+        assertThat(connected.isRetained()).isTrue();
+        assertThat(connected.payload).matches("\\d+");
+
+        MqttSocket events = connect(client(""))
+                .subscribe("$SYS/brokers/+/clients/visitor/+", 0)
+                .subscribe("$SYS/broker/connection/#", 1);
+        connect(client("visitor")).disconnect();
+        assertThat(events.take(2))
+                .allSatisfy(event -> assertThat(event.payload).contains("\"clientid\":\"visitor\""))
+                .extracting(event -> event.topic)
+                .containsExactly(
+                        "$SYS/brokers/1/clients/visitor/connected", "$SYS/brokers/1/clients/visitor/disconnected");
+
+        assertThat(counters.tryPublish("$SYS/broker/clients/connected", "0", Bytes.of())
+                        .code())
+                .isEqualTo(0x87);
+        counters.publish("$SYS/broker/connection/edge/state", "1");
+        assertThat(events.payloads(1)).containsExactly("1");
+    }
+
+    @Test
     void badInputGetsItsReasonCodeAndDisturbsNobodyElse() {
         MqttSocket bystander = connect(client("")).subscribe("calm", 1);
         MqttSocket any = open();

@@ -38,6 +38,7 @@ public enum Feature {
     SQL_TABLES(5, "declared columns, views, and live queries that keep a table or are altered"),
     MQTT(4, "MQTT"),
     LARGE_GROUP_MESSAGES(5, "requests and responses of groups that exceed one message between nodes"),
+    MQTT_SESSION_CHANGES(5, "checkpoints of MQTT sessions that hold only changes"),
     QUEUE_CLOSING(
             5, "closing a queue before it is deleted, and durable queues that are deleted with their last consumer"),
     QUEUE_COPIES(5, "queues that recognize a repeated dead letter"),

@@ -13,6 +13,7 @@ import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
 import akkord.protocol.services.fanout.core.Inbox;
+import akkord.protocol.services.fanout.core.NameIndex;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
 import io.grpc.Status;
@@ -134,6 +135,16 @@ public final class FanOut implements AutoCloseable {
                             ? answer.getRecords(0)
                             : null;
                 });
+    }
+
+    /** Lets returning subscribers skip the parts of the log that cannot match. Call it before {@link #setTopics}. */
+    public void useIndex(NameIndex index) {
+        run(rules -> rules.useIndex(index));
+    }
+
+    /** The heap of the index, which the door counts. */
+    public long indexBytes() {
+        return call(Dispatcher::indexBytes);
     }
 
     /** How often a subscriber was too slow and fell back to the log. */

@@ -12,6 +12,7 @@ import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.Owner;
+import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.KickMqttClientRequest;
@@ -56,6 +57,7 @@ import java.util.stream.IntStream;
 public final class MqttAdmin implements Mqtt {
 
     private static final int NAME_BYTES_MAX = 1024;
+    private static final int KICKS_MAX = 1000;
 
     private final Broker broker;
     private final StateStore state;
@@ -163,6 +165,12 @@ public final class MqttAdmin implements Mqtt {
     /** Marks the connection as offline, which its node takes as the order to close it. */
     @Override
     public CompletionStage<KickMqttClientResponse> kickClient(KickMqttClientRequest in) {
+        if (in.hasPrefix() && !in.getClientId().isEmpty())
+            throw refusal(Status.INVALID_ARGUMENT, "give a client id or a prefix, not both");
+        if (in.hasOfflineForMs() && !(in.hasPrefix() && in.getEndSession()))
+            throw refusal(
+                    Status.INVALID_ARGUMENT, "offline_for_ms needs a prefix, which may be empty, and end_session");
+        if (in.hasPrefix()) return current().thenCompose(synced -> kickAll(in));
         return current().thenCompose(synced -> {
             long nowMillis = System.currentTimeMillis();
             Owner owner = state.sessions().get(in.getClientId()).current();
@@ -172,11 +180,9 @@ public final class MqttAdmin implements Mqtt {
                 throw refusal(
                         Status.NOT_FOUND,
                         "the client " + Reason.quoted(in.getClientId()) + " has a session, but is not connected");
-            MqttPresence.Builder kicked = owner.offline(nowMillis).setKicked(true);
-            if (in.getEndSession()) kicked.setSessionExpirySeconds(0);
-            return change(() -> state.update(List.of(
-                            StateKey.presence(in.getClientId(), owner.token()).set(kicked.build()))))
-                    .thenApply(done -> KickMqttClientResponse.getDefaultInstance());
+            return change(() -> state.update(List.of(kick(in.getClientId(), owner, in, nowMillis))))
+                    .thenApply(done ->
+                            KickMqttClientResponse.newBuilder().setKicked(1).build());
         });
     }
 
@@ -192,6 +198,43 @@ public final class MqttAdmin implements Mqtt {
                     broker.retained().removeExpired();
                     return Listings.retained(broker.retained().messages(), in);
                 });
+    }
+
+    private CompletionStage<KickMqttClientResponse> kickAll(KickMqttClientRequest in) {
+        long nowMillis = System.currentTimeMillis();
+        List<StateChange> changes = new ArrayList<>();
+        KickMqttClientResponse.Builder response = KickMqttClientResponse.newBuilder();
+        long bytes = 0;
+        for (Owners owners :
+                state.sessions().from(in.getAfter().compareTo(in.getPrefix()) > 0 ? in.getAfter() : in.getPrefix())) {
+            if (!owners.clientId().startsWith(in.getPrefix())) break;
+            Owner owner = owners.current();
+            if (owner == null || owners.clientId().equals(in.getAfter()) || !isSelected(owner, in, nowMillis)) continue;
+            changes.add(kick(owners.clientId(), owner, in, nowMillis));
+            bytes += owner.presence().getSerializedSize();
+            if (changes.size() == KICKS_MAX || bytes >= broker.settings().batchBytesMax()) {
+                response.setContinueAfter(owners.clientId());
+                break;
+            }
+        }
+        response.setKicked(changes.size());
+        return changes.isEmpty()
+                ? completedFuture(response.build())
+                : change(() -> state.update(changes)).thenApply(done -> response.build());
+    }
+
+    private static boolean isSelected(Owner owner, KickMqttClientRequest in, long nowMillis) {
+        if (owner.isOnline()) return !in.hasOfflineForMs();
+        long offlineMillis = Math.max(0, nowMillis - owner.presence().getSinceMs());
+        return in.getEndSession()
+                && !owner.hasExpired(nowMillis)
+                && Long.compareUnsigned(offlineMillis, in.getOfflineForMs()) >= 0;
+    }
+
+    private static StateChange kick(String clientId, Owner owner, KickMqttClientRequest in, long nowMillis) {
+        MqttPresence.Builder kicked = owner.offline(nowMillis).setKicked(true);
+        if (in.getEndSession()) kicked.setSessionExpirySeconds(0);
+        return StateKey.presence(clientId, owner.token()).set(kicked.build());
     }
 
     /** A listing creates no topic. */

@@ -6,6 +6,7 @@ import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
 import akkord.protocol.door.mqtt.state.SessionLimit;
@@ -21,6 +22,7 @@ import akkord.protocol.services.client.Client;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.FanOut;
 import akkord.protocol.services.fanout.core.FilterSyntax;
+import akkord.protocol.services.fanout.core.NameIndex;
 import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.base.Suppliers;
@@ -45,6 +47,9 @@ public final class Broker {
     /** How often a stopping node looks whether its sessions are stored. */
     private static final Duration STOP_CHECK_INTERVAL = Duration.ofMillis(20);
 
+    /** The index of recent messages takes up to this fraction of the memory budget. */
+    private static final int INDEX_BUDGET_DIVISOR = 16;
+
     private final NodeServices services;
     private final ActorSystem<?> system;
     private final MetadataCache metadata;
@@ -65,6 +70,7 @@ public final class Broker {
     private final SessionUpkeep upkeep;
     private final SharedSubscriptions shares;
     private final MqttMetrics metrics = new MqttMetrics();
+    private final SystemTopics systemTopics;
     private final AtomicBoolean isSweepDue = new AtomicBoolean();
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private @Nullable CompletableFuture<Void> loading;
@@ -77,7 +83,8 @@ public final class Broker {
 
     private CompletionStage<Void> announcing = CompletableFuture.completedFuture(null);
 
-    public Broker(NodeServices services, int nodeId, MetadataCache metadata, LiveSettings live) {
+    public Broker(NodeServices services, int nodeId, MetadataCache metadata, LiveSettings live, String version) {
+        systemTopics = new SystemTopics(metrics, version);
         this.services = services;
         this.metadata = metadata;
         system = services.system();
@@ -117,6 +124,7 @@ public final class Broker {
                         FilterSyntax.MQTT,
                         (topic, record) -> mqttTopic(store, topic, record),
                         new PublisherOrder(this::isRead));
+        fanOut.useIndex(new NameIndex(FilterSyntax.MQTT, memory.limits().heapBytes() / INDEX_BUDGET_DIVISOR));
         retainedFanOut =
                 services.sharedReader().fanOut(FilterSyntax.MQTT, RetainedFeed::name, new PublisherOrder(this::isRead));
         retainedFeed = new RetainedFeed(
@@ -133,7 +141,8 @@ public final class Broker {
     /** The topic of a removed route is read only for the messages that MQTT clients have published to it. */
     private static @Nullable String mqttTopic(StateStore state, String topic, FetchedRecord record) {
         boolean isVisible = MessageRecords.isFromMqtt(record) || state.routes().isRouted(topic);
-        return isVisible ? MessageRecords.topic(topic, record.getKey()) : null;
+        String name = isVisible ? MessageRecords.topic(topic, record.getKey()) : null;
+        return name == null || TopicFilters.isReserved(name) ? null : name;
     }
 
     /** Creates no topic: a cluster that no MQTT client has used has none. */
@@ -243,6 +252,10 @@ public final class Broker {
         return shares;
     }
 
+    public SystemTopics systemTopics() {
+        return systemTopics;
+    }
+
     public MqttMetrics metrics() {
         return metrics;
     }
@@ -294,7 +307,7 @@ public final class Broker {
                 && announcing.toCompletableFuture().isDone())
             announcing =
                     state.update(List.of(StateKey.node(nodes.self().getId()).set(nodes.self())));
-        long sessions = upkeep.reviewAll();
+        MqttMetrics.Sessions sessions = upkeep.reviewAll();
         shares.sweep();
         if (!readTopics.isEmpty()) retainedFeed.sweep(nodes.isDeputy());
         retained.limit().expireReservations(SteadyTime.millis());
@@ -304,14 +317,16 @@ public final class Broker {
             readRoutedTopics();
         }
         long sessionBytes = state.sessions().bytes();
-        stateMemory.set(sessionBytes + retained.messages().bytes());
-        metrics.set(new MqttMetrics.Sample(
+        stateMemory.set(sessionBytes + retained.messages().bytes() + fanOut.indexBytes());
+        MqttMetrics.Sample sample = new MqttMetrics.Sample(
                 sessions,
                 sessionBytes,
                 retained.messages().count(),
                 retained.messages().bytes(),
                 shares.count(),
-                fanOut.fallbacks()));
+                fanOut.fallbacks());
+        metrics.set(sample);
+        systemTopics.sweep(sample);
     }
 
     private final class StateObserver implements StateStore.Observer {
@@ -327,7 +342,8 @@ public final class Broker {
         }
 
         @Override
-        public void changed(Owners owners) {
+        public void changed(Owners before, Owners owners) {
+            systemTopics.changed(before, owners);
             if (shares.isNew(owners)) sweepSoon();
             serial.execute(() -> {
                 if (!isStopped) upkeep.review(owners.clientId());

@@ -33,13 +33,23 @@ public final class MqttMetrics implements Reporter {
             Metric.named(GAUGE, "akkord_mqtt_shared_subscriptions", "Shared subscriptions of the whole cluster.");
 
     /** The values of the last sweep. */
-    record Sample(long sessions, long sessionBytes, long retained, long retainedBytes, long shared, long fallbacks) {}
+    record Sample(
+            Sessions sessions, long sessionBytes, long retained, long retainedBytes, long shared, long fallbacks) {
+        static final Sample NONE = new Sample(new Sessions(0, 0, 0), 0, 0, 0, 0, 0);
+    }
+
+    /** Of the whole cluster. */
+    record Sessions(long all, long connected, long subscriptions) {}
 
     public final LongAdder received = new LongAdder();
     public final LongAdder sent = new LongAdder();
+    public final LongAdder packetsReceived = new LongAdder();
+    public final LongAdder packetsSent = new LongAdder();
+    public final LongAdder bytesReceived = new LongAdder();
+    public final LongAdder bytesSent = new LongAdder();
     public final LongAdder refusals = new LongAdder();
     public final LongAdder disconnects = new LongAdder();
-    private volatile Sample sample = new Sample(0, 0, 0, 0, 0, 0);
+    private volatile Sample sample = Sample.NONE;
 
     void set(Sample next) {
         sample = next;
@@ -54,7 +64,7 @@ public final class MqttMetrics implements Reporter {
                 REFUSALS.is(refusals.doubleValue()),
                 DISCONNECTS.is(disconnects.doubleValue()),
                 FALLBACKS.is((double) last.fallbacks()),
-                SESSIONS.is((double) last.sessions()),
+                SESSIONS.is((double) last.sessions().all()),
                 SESSION_BYTES.is((double) last.sessionBytes()),
                 RETAINED.is((double) last.retained()),
                 RETAINED_BYTES.is((double) last.retainedBytes()),

@@ -3,6 +3,7 @@ package akkord.protocol.door.mqtt.cluster;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
 import akkord.protocol.services.client.CallFailure;
@@ -43,15 +44,22 @@ final class SessionUpkeep {
         return busy.isEmpty();
     }
 
-    /** Returns the number of sessions. */
-    long reviewAll() {
+    MqttMetrics.Sessions reviewAll() {
         long sessions = 0;
+        long connected = 0;
+        long subscriptions = 0;
         long nowMillis = System.currentTimeMillis();
         for (Owners owners : state.sessions().from("")) {
-            if (owners.current() != null) sessions++;
+            Owner current = owners.current();
+            if (current != null) {
+                sessions++;
+                if (current.isOnline()) connected++;
+                if (current.checkpoint() != null)
+                    subscriptions += current.checkpoint().subscriptions();
+            }
             if (reaper.review(owners, nowMillis) != null) review(owners.clientId());
         }
-        return sessions;
+        return new MqttMetrics.Sessions(sessions, connected, subscriptions);
     }
 
     void review(String clientId) {

@@ -47,7 +47,7 @@ public final class StateStore {
 
         void routesChanged();
 
-        void changed(Owners owners);
+        void changed(Owners before, Owners after);
     }
 
     private record Watcher(String clientId, Consumer<Owners> onOwners) {}
@@ -227,7 +227,7 @@ public final class StateStore {
         private void apply(long offset, StateChange change) throws InvalidProtocolBufferException {
             StateKey key = change.key();
             switch (key.kind()) {
-                case PRESENCE, SESSION -> applyToOwners(offset, change);
+                case PRESENCE, SESSION, CHANGES -> applyToOwners(offset, change);
                 case ROUTE -> put(storedRoutes, key, change, MqttStoredRoute.parser());
                 case RULE -> put(storedRules, key, change, MqttRule.parser());
                 case NODE -> put(nodes, key.name(), change, MqttNode.parser());
@@ -248,7 +248,7 @@ public final class StateStore {
             if (!isLoaded) return;
             for (Owner owner : before.all()) if (after.of(owner.token()) == null) notice(owner, after);
             for (Owner owner : after.all()) notice(owner, after);
-            notices.add(() -> observer.changed(after));
+            notices.add(() -> observer.changed(before, after));
         }
 
         private void notice(Owner owner, Owners owners) {

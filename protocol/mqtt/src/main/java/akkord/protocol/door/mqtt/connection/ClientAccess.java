@@ -53,6 +53,8 @@ final class ClientAccess {
     @Nullable
     Reason refusalToPublish(String mqttTopic, String storedIn) {
         refresh();
+        if (TopicFilters.isReserved(mqttTopic))
+            return new Reason(ReasonCode.NOT_AUTHORIZED, "not authorized: only the server publishes below $SYS");
         if (toPublish.deniesAll(mqttTopic)) return denied("publishing to", mqttTopic);
         Resource topic = Resource.topic(storedIn);
         if (toPublish.allowsAll(mqttTopic) && !rights.denies(WRITE, topic)) return null;
@@ -67,6 +69,7 @@ final class ClientAccess {
         String filter = TopicFilters.unshared(text);
         if (isShared ? toSubscribe.deniesAny(filter) : toSubscribe.deniesAll(filter))
             return denied("subscribing to", filter);
+        if (TopicFilters.isSystem(text) && mayReceiveSystem(filter)) return null;
         boolean hasRule = toSubscribe.allowsAll(filter);
         List<String> topics = broker.state().routes().topicsOf(filter);
         List<String> unreadable =
@@ -82,11 +85,18 @@ final class ClientAccess {
     /** @param storedIn null for the topic of the route */
     boolean mayReceive(String mqttTopic, @Nullable String storedIn) {
         refresh();
-        if (toSubscribe.deniesAll(mqttTopic)) return false;
+        if (toSubscribe.deniesAll(mqttTopic) || TopicFilters.isReserved(mqttTopic)) return false;
         if (!broker.services().security().authorizer().isEnabled()) return true;
         return mayRead(
                 storedIn != null ? storedIn : broker.state().routes().topicOf(mqttTopic),
                 toSubscribe.allowsAll(mqttTopic));
+    }
+
+    /** Events show the same as the list of clients, so they need its right or a rule. */
+    boolean mayReceiveSystem(String topicOrFilter) {
+        refresh();
+        return !toSubscribe.deniesAll(topicOrFilter)
+                && (toSubscribe.allowsAll(topicOrFilter) || rights.allows(Operation.DESCRIBE, Resource.CLUSTER));
     }
 
     /** Counts bytes against the client's quota, and returns how long it must pause, in nanoseconds. */

@@ -27,6 +27,7 @@ final class ClientSubscribing implements Subscribing {
     private final int prefetch;
     private @Nullable Subscriber subscriber;
     private @Nullable Queues queues;
+    private @Nullable SystemSubscriptions system;
 
     /** By shared filter, the next in turn first. */
     private Map<String, ShareMember> members = Map.of();
@@ -85,6 +86,7 @@ final class ClientSubscribing implements Subscribing {
                 .removeIf(partition ->
                         broker.metadata().image().topic(partition.topic()).isEmpty());
         subscriber = broker.fanOut().resume(existing, filters, loop::wake);
+        for (String filter : filters) if (TopicFilters.isSystem(filter)) system().add(filter);
     }
 
     @Override
@@ -93,6 +95,7 @@ final class ClientSubscribing implements Subscribing {
         else {
             if (subscriber == null) subscriber = broker.fanOut().subscribe(loop::wake);
             subscriber.add(filter);
+            if (TopicFilters.isSystem(filter)) system().add(filter);
         }
     }
 
@@ -101,6 +104,12 @@ final class ClientSubscribing implements Subscribing {
         ShareMember member = members.isEmpty() ? null : members.remove(filter);
         if (member != null) member.leave();
         if (subscriber != null) subscriber.remove(filter);
+        if (system != null) system.remove(filter);
+    }
+
+    @Override
+    public void sendCounters(String filter) {
+        system().sendCounters(filter);
     }
 
     @Override
@@ -111,6 +120,9 @@ final class ClientSubscribing implements Subscribing {
     /** A member that has lost its right leaves, so that the other members get the message. */
     @Override
     public @Nullable SharedDelivery pollShared() {
+        if (system != null)
+            for (SharedDelivery next = system.poll(); next != null; next = system.poll())
+                if (access.mayReceiveSystem(next.message().topic())) return next;
         if (members.isEmpty()) return null;
         for (String filter : List.copyOf(members.keySet())) {
             ShareMember member = members.remove(filter);
@@ -163,6 +175,12 @@ final class ClientSubscribing implements Subscribing {
         if (subscriber != null) subscriber.close();
         members.values().forEach(ShareMember::abandon);
         if (queues != null) queues.close();
+        if (system != null) system.close();
+    }
+
+    private SystemSubscriptions system() {
+        if (system == null) system = new SystemSubscriptions(broker.systemTopics(), loop);
+        return system;
     }
 
     private void join(String filter) {

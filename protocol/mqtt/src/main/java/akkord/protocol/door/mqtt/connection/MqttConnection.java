@@ -23,6 +23,7 @@ import akkord.protocol.door.mqtt.state.SessionLimit;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.net.DoorConnection;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.services.access.Login;
@@ -133,6 +134,8 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     @Override
     public void send(ServerPacket packet) {
         int bytes = output.send(packet);
+        broker.metrics().packetsSent.increment();
+        broker.metrics().bytesSent.add(bytes);
         if (packet instanceof ServerPacket.Publish) sent(bytes);
         else if (packet instanceof ServerPacket.ConnAck) {
             releaseWill();
@@ -177,6 +180,11 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     @Override
     public boolean isAlive(MqttNode node) {
         return broker.nodes().isServing(node);
+    }
+
+    @Override
+    public boolean allowsChanges() {
+        return broker.metadata().image().allows(Feature.MQTT_SESSION_CHANGES);
     }
 
     @Override
@@ -256,6 +264,8 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     }
 
     private void handle(ClientPacket packet, int bytes) {
+        broker.metrics().packetsReceived.increment();
+        broker.metrics().bytesReceived.add(bytes);
         if (packet instanceof Connect connect) logIn(connect);
         if (session == null || access == null) return;
         if (access.hasExpired()) {

@@ -92,8 +92,8 @@ final class ShareMember implements DeliveryListener {
             taken = all;
             for (QueueDelivery each : deliveries) {
                 long id = each.id();
-                waiting.add(
-                        new SharedDelivery(filter, ShareQueues.message(each.message()), () -> acknowledge(from, id)));
+                waiting.add(new SharedDelivery(
+                        filter, ShareQueues.message(each.message()), false, () -> acknowledge(from, id)));
             }
             loop.wake();
         });

@@ -27,6 +27,16 @@ public final class TopicFilters {
         return FilterSyntax.MQTT.levels(text);
     }
 
+    /** Whether the topic or filter lies below {@code $SYS}. */
+    public static boolean isSystem(String text) {
+        return text.startsWith("$SYS/");
+    }
+
+    /** Whether only nodes publish to the topic. Mosquitto's bridges report their state below {@code $SYS}, as ordinary messages. */
+    public static boolean isReserved(String topic) {
+        return isSystem(topic) && !covers("$SYS/broker/connection/+/state", topic);
+    }
+
     public static boolean isShared(String filter) {
         return filter.startsWith(SHARED);
     }

@@ -372,11 +372,17 @@ public final class Session {
     }
 
     private StateChange checkpoint() {
-        MqttSession.Builder stored = MqttSession.newBuilder().setSequence(outbox.beginCheckpoint());
-        subscriptions.store(stored);
+        long sequence = outbox.beginCheckpoint();
+        MqttSession.Builder stored = MqttSession.newBuilder().setSequence(sequence);
+        // The last checkpoint does not wait for the one before, whose write may fail.
+        if (!outbox.isStored(sequence - 1)) subscriptions.storeAllNext();
+        subscriptions.store(stored, state.allowsChanges());
         deliveries.store(stored);
         requests.store(stored);
-        return StateKey.session(parts.clientId(), token).set(stored.build());
+        StateKey key = stored.getBaseSequence() == 0
+                ? StateKey.session(parts.clientId(), token)
+                : StateKey.changes(parts.clientId(), token);
+        return key.set(stored.build());
     }
 
     private void write(List<StateChange> changes) {

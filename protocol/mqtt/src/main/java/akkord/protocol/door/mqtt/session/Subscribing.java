@@ -13,8 +13,13 @@ import org.jspecify.annotations.Nullable;
 /** A session's reads of messages. After a poll has found nothing, the shell calls {@link Session#advance} when there may be more. */
 public interface Subscribing {
 
-    /** A message of a shared subscription. It goes to another member unless it is acknowledged before this one leaves. */
-    record SharedDelivery(String filter, Message message, Runnable acknowledge) {}
+    /**
+     * A message that does not come from the session's position in the log. That of a shared subscription goes to another member unless it
+     * is acknowledged before this one leaves.
+     *
+     * @param isRetained a counter below {@code $SYS} that is sent because of a SUBSCRIBE
+     */
+    record SharedDelivery(String filter, Message message, boolean isRetained, Runnable acknowledge) {}
 
     /** Why the client may not subscribe to a valid filter, which may be shared. */
     @Nullable
@@ -46,6 +51,9 @@ public interface Subscribing {
     void add(String filter);
 
     void remove(String filter);
+
+    /** Has {@link #pollShared} give the counters that match an added filter below {@code $SYS}. */
+    void sendCounters(String filter);
 
     @Nullable
     Match poll();

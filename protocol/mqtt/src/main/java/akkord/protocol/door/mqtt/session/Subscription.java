@@ -50,16 +50,16 @@ final class Subscription {
         return TopicFilters.isShared(filter);
     }
 
-    MqttStoredSubscription stored() {
+    /** Without the start. */
+    MqttStoredSubscription.Builder stored() {
         MqttStoredSubscription.Builder stored = MqttStoredSubscription.newBuilder()
                 .setFilter(filter)
                 .setQos(qos)
                 .setNoLocal(noLocal)
                 .setRetainAsPublished(retainAsPublished)
-                .setIdentifier(identifiers.isEmpty() ? 0 : identifiers.get(0))
-                .addAllStart(Offsets.stored(start));
+                .setIdentifier(identifiers.isEmpty() ? 0 : identifiers.get(0));
         if (retainedAfter != null) stored.setRetainedAfter(retainedAfter);
         if (retainedAfter != null && retainedEnd != UNKNOWN_END) stored.setRetainedEnd(retainedEnd);
-        return stored.build();
+        return stored;
     }
 }

@@ -23,6 +23,7 @@ import akkord.protocol.services.fanout.core.SharedRecord;
 import akkord.protocol.services.fanout.core.SmallMaps;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +46,7 @@ final class Subscriptions {
 
     private final SessionParts parts;
     private final Subscribing source;
+    private final SubscriptionCheckpoints checkpoints = new SubscriptionCheckpoints();
     private Map<String, Subscription> byFilter = Map.of();
 
     /** The subscriptions whose retained messages are due and that no search has yet, in the order of subscribing. */
@@ -72,8 +74,7 @@ final class Subscriptions {
 
     /** Takes over the state of an earlier connection. Nothing is read before {@link #start}. */
     void restore(MqttSession stored) {
-        for (MqttStoredSubscription each : stored.getSubscriptionsList()) {
-            Subscription subscription = new Subscription(each);
+        for (Subscription subscription : SubscriptionCheckpoints.restore(stored)) {
             // A member that may not receive the messages would keep them from the other members.
             if (!subscription.isShared() || source.refusal(subscription.filter) == null) put(subscription);
         }
@@ -91,15 +92,21 @@ final class Subscriptions {
         syncRetained(() -> {});
     }
 
-    void store(MqttSession.Builder stored) {
+    void store(MqttSession.Builder stored, boolean allowsChanges) {
         Map<TopicIdPartition, Long> position = byFilter.isEmpty() ? Map.of() : source.position();
         storedPositionHash = position.hashCode();
         offlineUntil = beyond(offlineUntil, position);
-        for (Subscription subscription : byFilter.values()) {
-            if (!subscription.isShared()) subscription.start = beyond(subscription.start, position);
-            stored.addSubscriptions(subscription.stored());
-        }
+        // The subscriptions of one SUBSCRIBE keep sharing their start.
+        IdentityHashMap<Map<TopicIdPartition, Long>, Map<TopicIdPartition, Long>> left = new IdentityHashMap<>();
+        for (Subscription each : byFilter.values())
+            if (!each.isShared()) each.start = left.computeIfAbsent(each.start, start -> beyond(start, position));
+        checkpoints.store(byFilter, stored, allowsChanges);
         if (parts.outbox().isPersistent()) stored.addAllPosition(Offsets.stored(position));
+    }
+
+    /** The next checkpoint builds on no earlier one. */
+    void storeAllNext() {
+        checkpoints.forgetWhole();
     }
 
     /** Whether the position differs from the last checkpoint's. A rare wrong answer only delays a checkpoint. */
@@ -310,7 +317,7 @@ final class Subscriptions {
             if (message.hasExpired(parts.link().nowMillis())) next.acknowledge().run();
             else if (subscription != null) {
                 int qos = Math.min(subscription.qos, message.qos());
-                boolean retain = subscription.retainAsPublished && message.retain();
+                boolean retain = next.isRetained() || (subscription.retainAsPublished && message.retain());
                 return new WithMessage(
                         new Delivery(qos, retain, subscription.identifiers, new Delivery.Shared(next.acknowledge())),
                         message);
@@ -357,6 +364,7 @@ final class Subscriptions {
         }
         put(subscription);
         if (replaced == null) source.add(filter.text());
+        if (wantsRetained && TopicFilters.isSystem(filter.text())) source.sendCounters(filter.text());
         return subscription;
     }
 
@@ -419,7 +427,7 @@ final class Subscriptions {
         Map<TopicIdPartition, Long> left = new HashMap<>(offsets);
         left.entrySet()
                 .removeIf(each -> Objects.requireNonNullElse(position.get(each.getKey()), 0L) >= each.getValue());
-        return Map.copyOf(left);
+        return Map.copyOf(left.size() == offsets.size() ? offsets : left);
     }
 
     private static long weight(String filter) {

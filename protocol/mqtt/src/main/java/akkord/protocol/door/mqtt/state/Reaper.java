@@ -80,5 +80,7 @@ public record Reaper(Nodes nodes, LongPredicate isOpenHere, long claimTimeoutMil
     private static void delete(Owners owners, Owner owner, List<StateChange> changes) {
         changes.add(StateKey.presence(owners.clientId(), owner.token()).delete());
         changes.add(StateKey.session(owners.clientId(), owner.token()).delete());
+        if (owner.checkpoint() != null && owner.checkpoint().changes() != null)
+            changes.add(StateKey.changes(owners.clientId(), owner.token()).delete());
     }
 }

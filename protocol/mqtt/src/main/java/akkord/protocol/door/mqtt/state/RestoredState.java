@@ -5,6 +5,7 @@ import akkord.protocol.grpc.v1.MqttOffset;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.grpc.v1.MqttSession;
 import akkord.protocol.grpc.v1.MqttSharePosition;
+import akkord.protocol.grpc.v1.MqttStart;
 import akkord.protocol.grpc.v1.MqttStoredRoute;
 import akkord.protocol.grpc.v1.MqttStoredSubscription;
 import com.google.protobuf.ByteString;
@@ -35,7 +36,7 @@ public final class RestoredState {
         StateChange change = new StateChange(key, value);
         try {
             switch (key.kind()) {
-                case PRESENCE, SESSION -> sessions.apply(offset, change);
+                case PRESENCE, SESSION, CHANGES -> sessions.apply(offset, change);
                 case ROUTE -> put(routes, key, value == null ? null : MqttStoredRoute.parseFrom(value));
                 case SHARE, RETAINED -> put(positions, key, value == null ? null : MqttSharePosition.parseFrom(value));
                 case RULE -> put(rules, key, value == null ? null : change);
@@ -97,6 +98,9 @@ public final class RestoredState {
                     .clearRetainedEnd()
                     .clearStart()
                     .addAllStart(translated(each.getStartList(), translation)));
+        session.clearStarts();
+        for (MqttStart each : former.getStartsList())
+            session.addStarts(MqttStart.newBuilder().addAllOffsets(translated(each.getOffsetsList(), translation)));
         for (MqttInFlight each : former.getInFlightList()) {
             if (!each.hasRecord()) session.addInFlight(each.toBuilder().clearRetainedEnd());
             else if (exists(each.getRecord(), translation))

@@ -28,7 +28,7 @@ public final class RetainedLimit {
     private final IntSupplier nodes;
     private final Map<String, Reservation> byTopic = new HashMap<>();
     private long smallBytes;
- private long largeBytes;
+    private long largeBytes;
 
     /** @param nodes how many nodes admit messages; each of them may have as much under way as this one */
     public RetainedLimit(RetainedMessages messages, long bytesMax, IntSupplier nodes) {
@@ -43,9 +43,11 @@ public final class RetainedLimit {
         if (growth <= 0) return null;
         Reservation earlier = byTopic.get(message.topic());
         boolean isSmall = isSmall(message);
-        // Large messages stay within the limit on all nodes together, so they never use up the reserve of the small ones.
+        // Large messages stay within the limit on all nodes together, so they never use up the reserve of the small
+        // ones.
         int factor = Math.max(1, nodes.getAsInt());
-        long underWay = factor * smallBytes + (isSmall ? 1 : factor) * largeBytes - (earlier == null ? 0 : earlier.growth());
+        long underWay =
+                factor * smallBytes + (isSmall ? 1 : factor) * largeBytes - (earlier == null ? 0 : earlier.growth());
         if (!fits(message, underWay))
             return isUnacknowledgedReplacement(message)
                     ? null

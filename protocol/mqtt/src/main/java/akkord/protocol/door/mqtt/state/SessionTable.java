@@ -73,7 +73,7 @@ public final class SessionTable {
         MqttPresence presence = old == null ? Owner.NO_PRESENCE : old.presence();
         Checkpoint checkpoint = old == null ? null : old.checkpoint();
         ByteString value = change.value();
-        if (change.key().kind() == StateKey.Kind.SESSION) checkpoint = value == null ? null : Checkpoint.parse(value);
+        if (change.key().kind() != StateKey.Kind.PRESENCE) checkpoint = Checkpoint.after(checkpoint, change);
         else presence = value == null ? Owner.NO_PRESENCE : accepted(before, old, parse(value), offset);
         Owner next = new Owner(token, presence, checkpoint);
         // An ignored presence stays as an owner without one, so that the reaper deletes its record again.
@@ -155,6 +155,6 @@ public final class SessionTable {
         return (long) OWNER_BYTES
                 + owners.clientId().length()
                 + owner.presence().getSerializedSize()
-                + (checkpoint == null ? 0 : checkpoint.bytes().size());
+                + (checkpoint == null ? 0 : checkpoint.size());
     }
 }

@@ -24,7 +24,8 @@ public record StateKey(Kind kind, String name, String qualifier) {
         RULE,
         NODE,
         SHARE,
-        RETAINED
+        RETAINED,
+        CHANGES
     }
 
     public static StateKey presence(String clientId, long token) {
@@ -33,6 +34,10 @@ public record StateKey(Kind kind, String name, String qualifier) {
 
     public static StateKey session(String clientId, long token) {
         return new StateKey(Kind.SESSION, clientId, HexFormat.of().toHexDigits(token));
+    }
+
+    public static StateKey changes(String clientId, long token) {
+        return new StateKey(Kind.CHANGES, clientId, HexFormat.of().toHexDigits(token));
     }
 
     public static StateKey route(String filter, String topic) {

@@ -188,9 +188,11 @@ final class Client {
                         : new ClientPacket.Publish(message.message, packetId, 0)));
         if (isSubscribed) return;
         subscribes++;
-        List<Filter> filters = List.of(
+        List<Filter> filters = new ArrayList<>(List.of(
                 new Filter("kept/+", subscribedQos, false, false, RetainHandling.ALWAYS),
-                new Filter("live/#", subscribedQos, false, false, RetainHandling.ALWAYS));
+                new Filter("live/#", subscribedQos, false, false, RetainHandling.ALWAYS)));
+        // The checkpoints of a large session hold only changes.
+        if (world.oneIn(2)) filters.add(new Filter("x".repeat(1100), 0, false, false, RetainHandling.NEVER));
         send(new ClientPacket.Subscribe(1000, 0, filters));
     }
 

@@ -178,6 +178,11 @@ final class Connection implements ClientLink, StateLog, Publishing {
     }
 
     @Override
+    public boolean allowsChanges() {
+        return !logs.isLevelFour;
+    }
+
+    @Override
     public void release() {
         node.post(() -> {
             node.connections.remove(token);
@@ -294,7 +299,8 @@ final class Connection implements ClientLink, StateLog, Publishing {
                                 beforePubRec.getOrDefault(each.getPacketId(), MqttInFlight.getDefaultInstance()));
                 }
             }
-            case TRUSTS_UNREAD_CHECKPOINTS -> confirm(new Checkpoint(stored.getSequence(), value, List.of()));
+            case TRUSTS_UNREAD_CHECKPOINTS ->
+                confirm(new Checkpoint(stored.getSequence(), stored.getSequence(), value, null, List.of(), 0));
             default -> {}
         }
         return change.key().set(stored.build());
@@ -365,6 +371,9 @@ final class Connection implements ClientLink, StateLog, Publishing {
         public void remove(String filter) {
             if (inbox != null) node.dispatcher.removeFilter(inbox, filter);
         }
+
+        @Override
+        public void sendCounters(String filter) {}
 
         @Override
         public @Nullable Match poll() {

@@ -20,6 +20,7 @@ import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.HeldBytes;
+import akkord.protocol.services.fanout.core.NameIndex;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -83,6 +84,7 @@ final class Node implements Nodes {
                 (topic, record) -> record.getKey().toStringUtf8(),
                 cluster.logs.ordering(),
                 new HeldBytes(8000, 2000));
+        dispatcher.useIndex(new NameIndex(FilterSyntax.MQTT, 1 << 20));
         for (TopicIdPartition partition : Logs.PARTITIONS)
             dispatcher.addPartition("mqtt", partition, 0, log(partition).size());
         readState();

@@ -70,6 +70,7 @@ public final class Dispatcher {
 
     private final Set<Partition> scansDue = new LinkedHashSet<>();
     private List<Runnable> ready = new ArrayList<>();
+    private @Nullable NameIndex index;
     private long fallbacks;
 
     /** A head or an offset has moved, so a record that waits for a predecessor may be due. */
@@ -92,6 +93,15 @@ public final class Dispatcher {
         filters = new FilterTrie<>(syntax);
     }
 
+    /** Lets inboxes that are behind skip the records that cannot match. Call it before the first partition is added. */
+    public void useIndex(NameIndex names) {
+        index = names;
+    }
+
+    public long indexBytes() {
+        return index == null ? 0 : index.bytes();
+    }
+
     /** @param floor where an inbox starts that is older than the partition, or whose position does not name it */
     public void addPartition(String topic, TopicIdPartition id, long floor, long head) {
         if (partitions.containsKey(id)) return;
@@ -107,6 +117,7 @@ public final class Dispatcher {
             if (!partition.id.topic().equals(topic)) continue;
             partitions.remove(partition.id);
             scansDue.remove(partition);
+            if (index != null) index.remove(partition.id);
             for (Inbox inbox : inboxes) inbox.clearOffset(partition.id);
         }
     }
@@ -201,10 +212,12 @@ public final class Dispatcher {
         long from = partition.head;
         partition.head = next;
         hasMoved = true;
-        if (!filters.isEmpty())
+        if (index != null && next < from) index.remove(id);
+        if (index != null || !filters.isEmpty())
             for (FetchedRecord record : records) {
                 String name = naming.apply(partition.topic, record);
                 if (name == null) continue;
+                if (index != null) index.add(id, record.getOffset(), name);
                 Offer offer = new Offer(partition.topic, id, name, record);
                 filters.match(name, registration -> {
                     Inbox inbox = registration.inbox();
@@ -320,8 +333,12 @@ public final class Dispatcher {
     }
 
     /** Sets the inbox's next offset. If that is not the head, an idle inbox waits for its records. */
-    private void place(Inbox inbox, Partition partition, long offset) {
+    private void place(Inbox inbox, Partition partition, long wanted) {
         stopWaiting(inbox, partition);
+        long offset = index == null
+                ? wanted
+                : index.firstPossible(partition.id, wanted, partition.head, inbox.registrations.keySet());
+        hasMoved |= offset != wanted;
         if (offset == partition.head) {
             inbox.clearOffset(partition.id);
             return;

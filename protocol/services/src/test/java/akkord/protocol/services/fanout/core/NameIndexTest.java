@@ -1,0 +1,74 @@
+package akkord.protocol.services.fanout.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.grpc.v1.FetchedRecord;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class NameIndexTest {
+    private static final TopicIdPartition PARTITION = new TopicIdPartition(new TopicId(1, 1), 0);
+    private static final int RECORDS = 400_000;
+    private static final int COMMAND = 123_456;
+    private static final int FETCHED = 1000;
+
+    private final Dispatcher dispatcher = new Dispatcher(
+            FilterSyntax.MQTT,
+            (topic, record) -> record.getKey().toStringUtf8(),
+            Ordering.NONE,
+            new HeldBytes(1 << 20, 1 << 20));
+    private int scannedRecords;
+
+    @Test
+    void aReturningSubscriberReadsOnlyTheSectionsThatMayMatch() {
+        fill(8 << 20);
+        for (String filter : List.of("devices/7/command", "+/+/command", "devices/7/command/#")) {
+            scannedRecords = 0;
+            assertThat(catchUp(filter)).containsExactly((long) COMMAND);
+            assertThat(scannedRecords).as(filter).isLessThan(RECORDS / 20);
+        }
+    }
+
+    @Test
+    void whatTheIndexHasForgottenIsRead() {
+        fill(100_000);
+        assertThat(dispatcher.indexBytes()).isLessThanOrEqualTo(100_000);
+        assertThat(catchUp("devices/7/command")).containsExactly((long) COMMAND);
+    }
+
+    private void fill(long indexBytes) {
+        dispatcher.useIndex(new NameIndex(FilterSyntax.MQTT, indexBytes));
+        dispatcher.addPartition("mqtt", PARTITION, 0, 0);
+        for (int from = 0; from < RECORDS; from += FETCHED) dispatcher.append(PARTITION, records(from), from + FETCHED);
+    }
+
+    private List<Long> catchUp(String filter) {
+        Inbox inbox = dispatcher.resume(Map.of(PARTITION, 0L), List.of(filter), () -> {});
+        List<Long> offsets = new ArrayList<>();
+        while (!dispatcher.position(inbox).equals(dispatcher.heads())) {
+            for (Dispatcher.Scan scan : dispatcher.takeScans(1)) {
+                scannedRecords += FETCHED;
+                dispatcher.scanned(scan, records((int) scan.from()), scan.from() + FETCHED);
+            }
+            for (Match match = dispatcher.poll(inbox); match != null; match = dispatcher.poll(inbox))
+                offsets.add(match.record().offset());
+        }
+        return offsets;
+    }
+
+    private static List<FetchedRecord> records(int from) {
+        return IntStream.range(from, from + FETCHED)
+                .mapToObj(offset -> FetchedRecord.newBuilder()
+                        .setOffset(offset)
+                        .setKey(ByteString.copyFromUtf8(
+                                offset == COMMAND ? "devices/7/command" : "devices/" + offset + "/temp"))
+                        .build())
+                .toList();
+    }
+}
