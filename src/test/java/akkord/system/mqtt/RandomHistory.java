@@ -68,6 +68,8 @@ final class RandomHistory implements AutoCloseable {
         for (int number = 0; number < FILTERS.size(); number++)
             devices.add(new Device(number, number == 0 || random.nextInt(3) > 0));
         monitor = MqttSocket.open(port).connect(client("")).subscribe(root + WILL_TOPIC, 0);
+        // Without a subscriber, Mosquitto acknowledges a marker with the code 0x10.
+        monitor.subscribe(root + "marker", 0);
     }
 
     List<String> run(int steps) throws Exception {

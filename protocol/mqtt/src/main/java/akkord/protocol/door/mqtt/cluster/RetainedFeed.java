@@ -80,6 +80,11 @@ final class RetainedFeed {
         return context.metadata().image().allows(Feature.MQTT_RETAINED_FROM_LOG);
     }
 
+    /** A restore of the retained messages alone leaves a cluster without a state topic. */
+    boolean canStart() {
+        return isAllowed() && context.state().isLoaded();
+    }
+
     boolean isStarted() {
         return subscriber != null;
     }

@@ -53,7 +53,7 @@ public final class RetainedStore implements TopicFollower.Listener {
     /** Completes when this node has all retained messages that are committed now. */
     public CompletionStage<Void> sync() {
         RetainedFeed own = feed;
-        return own != null && own.isAllowed() ? own.sync() : syncSaved();
+        return own != null && own.canStart() ? own.sync() : syncSaved();
     }
 
     public void removeExpired() {
