@@ -12,7 +12,6 @@ import akkord.protocol.door.stomp.StompDoor;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.DoorRow;
-import akkord.protocol.services.node.NodeServices;
 import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.settings.OptionalProtocol;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ final class Doors {
     private record Preparing(String name, CompletableFuture<Door> door) {}
 
     private final ActorSystem<?> system;
-    private final CompletableFuture<NodeServices> services;
+    private final CompletableFuture<NodeModules> modules;
     private final List<Preparing> doors;
 
     /** The table of doors. A new door adds its row here. */
@@ -57,19 +56,20 @@ final class Doors {
     /** @param threads runs each task on a thread of its own, since a door's preparation may block */
     Doors(ActorSystem<?> system, DoorContext context, List<DoorRow> rows, Executor threads) {
         this.system = system;
-        CompletableFuture<NodeServices> built =
-                CompletableFuture.supplyAsync(() -> new NodeServices(system, context), threads);
-        services = built;
+        CompletableFuture<NodeModules> built =
+                CompletableFuture.supplyAsync(() -> new NodeModules(system, context), threads);
+        modules = built;
         doors = rows.stream()
                 .filter(DoorRow::isOn)
                 .map(row -> new Preparing(
                         row.name(),
-                        CompletableFuture.supplyAsync(() -> row.prepare().prepare(built::join), threads)))
+                        CompletableFuture.supplyAsync(
+                                () -> row.prepare().prepare(() -> built.join().forDoors()), threads)))
                 .toList();
     }
 
-    CompletableFuture<NodeServices> services() {
-        return services;
+    CompletableFuture<NodeModules> modules() {
+        return modules;
     }
 
     /** Opens no door unless all are prepared. Blocks until all are open. */

@@ -35,7 +35,6 @@ import akkord.protocol.services.access.DoorSecurity;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.DoorRow;
-import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.sharding.balance.BalanceContext;
 import akkord.sharding.balance.BalancerHost;
@@ -202,11 +201,11 @@ final class NodeStart {
         List<Door.Open> open = doors.open(steps);
         portsOpen.set(true);
         for (Door.Open door : open) planes.membership().whenAddressIsLeft(door::disconnect);
-        startMetrics(checked, planes, doors.services().join(), open);
+        startMetrics(checked, planes, doors.modules().join(), open);
         startLiveQueriesWhenCreated(
-                checked.cache(), planes.actors(), doors.services().join());
+                checked.cache(), planes.actors(), doors.modules().join());
         startMirrorsWhenCreated(
-                checked.cache(), planes.actors(), doors.services().join());
+                checked.cache(), planes.actors(), doors.modules().join());
         return new Node(settings, checked.addresses(), checked.data(), planes.actors());
     }
 
@@ -345,9 +344,9 @@ final class NodeStart {
                 planes.control().quorum()::latest)));
         rows.addAll(moreDoors);
         Doors doors = new Doors(planes.actors(), context, rows, BESIDE);
-        planes.groups().deadLetters(doors.services().thenApply(NodeServices::deadLetters));
-        planes.groups().delayedRecords(doors.services().thenApply(NodeServices::delayedRecords));
-        planes.queues().connect(planes.control().link(), doors.services());
+        planes.groups().deadLetters(doors.modules().thenApply(built -> built.core.deadLetters()));
+        planes.groups().delayedRecords(doors.modules().thenApply(built -> built.core.delayedRecords()));
+        planes.queues().connect(planes.control().link(), doors.modules().thenApply(built -> built.queues));
         return doors;
     }
 
@@ -420,17 +419,19 @@ final class NodeStart {
         planes.features().once(Feature.TRANSACTIONS, () -> planes.transactions().startSoon(portsOpen));
     }
 
-    private static void startLiveQueriesWhenCreated(ImageCache cache, ActorSystem<?> actors, NodeServices services) {
+    private static void startLiveQueriesWhenCreated(ImageCache cache, ActorSystem<?> actors, NodeModules modules) {
         cache.once(
                 image -> image.topic(TopicName.LIVE_QUERIES)
                         .filter(TopicImage::internal)
                         .isPresent(),
-                () -> BESIDE.execute(() -> LiveQuerySharding.start(actors, services.liveQueries())));
+                () -> BESIDE.execute(() -> LiveQuerySharding.start(actors, modules.sql.liveQueries())));
     }
 
-    private static void startMirrorsWhenCreated(ImageCache cache, ActorSystem<?> actors, NodeServices services) {
+    private static void startMirrorsWhenCreated(ImageCache cache, ActorSystem<?> actors, NodeModules modules) {
         CompletableFuture<Runnable> started = new CompletableFuture<>();
-        cache.once(image -> !image.mirrors().isEmpty(), () -> started.completeAsync(services.mirrors()::start, BESIDE));
+        cache.once(
+                image -> !image.mirrors().isEmpty(),
+                () -> started.completeAsync(modules.mirrors.unguarded()::start, BESIDE));
         NodeStop.at(actors, Step.CLOSE_DOORS, "mirrors", () -> {
             started.thenAccept(Runnable::run);
             return CompletableFuture.completedFuture(Done.getInstance());
@@ -459,7 +460,7 @@ final class NodeStart {
         LOG.debug("{} partitions are open", count);
     }
 
-    private void startMetrics(Checked checked, Planes planes, NodeServices services, List<Door.Open> doors) {
+    private void startMetrics(Checked checked, Planes planes, NodeModules modules, List<Door.Open> doors) {
         ActorSystem<?> actors = planes.actors();
         ControlPlane control = planes.control();
         List<Reporter> reporters = new ArrayList<>();
@@ -467,12 +468,12 @@ final class NodeStart {
         reporters.add(planes.events().metrics());
         reporters.add(planes.schemas());
         reporters.add(planes.tiers());
-        reporters.add(services.mirrors()::metrics);
+        reporters.add(modules.mirrors.unguarded()::metrics);
         reporters.add(new JournalMetrics(
                 control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));
         reporters.add(new RaftMetrics(settings.nodeId(), actors, control.quorum()::latest, checked.cache()));
         reporters.add(new MemoryMetrics(NodeMemory.of(actors)));
-        NodeStop.at(actors, Step.CLOSE_DOORS, "metrics", services.monitor().start(actors, reporters));
+        NodeStop.at(actors, Step.CLOSE_DOORS, "metrics", modules.core.monitor().start(actors, reporters));
     }
 
     private PartitionPlane partitions(

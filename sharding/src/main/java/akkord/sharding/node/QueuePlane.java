@@ -15,8 +15,8 @@ import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.keeper.KeeperAccess;
-import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.services.queue.durable.DurableQueues;
+import akkord.protocol.services.queue.wiring.QueueServices;
 import akkord.sharding.group.FirstUse;
 import akkord.sharding.group.GroupWatch;
 import akkord.sharding.node.NodeStop.Step;
@@ -53,7 +53,7 @@ final class QueuePlane {
     /** As of the last image; empty unless this node has the controller. Guarded by this. */
     private Set<String> servingProcesses = Set.of();
 
-    private record Wiring(ControllerAccess controller, NodeServices services) {}
+    private record Wiring(ControllerAccess controller, QueueServices services) {}
 
     QueuePlane(ActorSystem<?> system, Config effective, MetadataCache metadata, int nodeId) {
         this.nodeId = nodeId;
@@ -68,7 +68,7 @@ final class QueuePlane {
         return (queue, request) -> link.get().ask(queue, request);
     }
 
-    void connect(ControllerAccess controller, CompletionStage<NodeServices> services) {
+    void connect(ControllerAccess controller, CompletionStage<QueueServices> services) {
         services.thenAccept(built -> wiring.complete(new Wiring(controller, built)));
     }
 

@@ -57,7 +57,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Administers exchanges over gRPC for one caller. Its rows in {@code MethodRights} ask for rights on the cluster, so changes are made with
+ * Administers exchanges over gRPC for one caller. Its rows in {@code QueueRights} ask for rights on the cluster, so changes are made with
  * the node's rights. Lists show only what the caller may describe.
  */
 public final class ExchangeAdminService implements ExchangeAdmin {

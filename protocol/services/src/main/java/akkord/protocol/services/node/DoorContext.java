@@ -85,7 +85,7 @@ public record DoorContext(
                 Set::of);
     }
 
-    LocalLeaders leaders() {
+    public LocalLeaders leaders() {
         return new LocalLeaders(nodeId, partitions, metadata);
     }
 
@@ -101,7 +101,7 @@ public record DoorContext(
                 services.topicServesCheckInterval());
     }
 
-    ClusterContext forCluster() {
+    public ClusterContext forCluster() {
         return new ClusterContext(nodeId, partitions, metadata, controller, events, folders, version, stopRisks());
     }
 
@@ -119,20 +119,20 @@ public record DoorContext(
     }
 
     /** Lazy, so that a node without schemas loads none of these classes. */
-    Supplier<PayloadContext> payloads(ActorSystem<?> system) {
+    public Supplier<PayloadContext> payloads(ActorSystem<?> system) {
         return Suppliers.memoize(() -> PayloadContext.of(schemas, partitions.allTraffic(), system));
     }
 
-    ShareOffsets shareOffsets() {
+    public ShareOffsets shareOffsets() {
         return new ShareOffsets(this::groups, this::shares);
     }
 
-    PeerPorts peers(ActorSystem<?> system) {
+    public PeerPorts peers(ActorSystem<?> system) {
         return new PeerPorts(system, security);
     }
 
     /** The node's settings as they are now. */
-    BrokerSettings broker() {
+    public BrokerSettings broker() {
         return settings.now();
     }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.services.node;
 
+import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.services.fetch.FetchSettings;
 import akkord.protocol.services.produce.ProduceSettings;
 import com.typesafe.config.Config;
@@ -23,6 +24,11 @@ public record ServiceSettings(
                 grpc.getDuration("topic-serves-check-interval"),
                 grpc.getDuration("recheck-interval"),
                 grpc.getDuration("quota-wait-max"));
+    }
+
+    public static DurableSettings forQueues(Config root) {
+        return DurableSettings.from(
+                root.getConfig("akkord.queue"), bytes(root, "akkord.grpc.batch-decompressed-size-max"));
     }
 
     private static ProduceSettings produce(Config grpc) {

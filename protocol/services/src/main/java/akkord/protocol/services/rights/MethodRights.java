@@ -13,12 +13,12 @@ import static akkord.protocol.security.ResourceType.GROUP;
 import static akkord.protocol.security.ResourceType.SUBJECT;
 import static akkord.protocol.security.ResourceType.TOPIC;
 import static akkord.protocol.security.ResourceType.TRANSACTIONAL_ID;
+import static akkord.protocol.services.rights.MethodRow.row;
 
 import akkord.protocol.grpc.v1.AbortTransactionRequest;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.BeginTransactionRequest;
-import akkord.protocol.grpc.v1.BrowseQueueRequest;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
@@ -27,7 +27,6 @@ import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
-import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.FetchRequest;
@@ -38,27 +37,21 @@ import akkord.protocol.grpc.v1.ListSchemaReferrersRequest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Position;
-import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
-import akkord.protocol.queue.QueueName;
 import akkord.protocol.quota.PartitionCounts;
-import akkord.protocol.security.Operation;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.rights.MethodRow.Audience;
-import java.util.Arrays;
-import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
- * The rights that each gRPC method requires: those of the equivalent Kafka request. A method without a row is always
+ * The rights that each core gRPC method requires: those of the equivalent Kafka request. A method without a row is always
  * refused. Rights are checked before any lookup, so a refusal does not reveal whether a resource exists.
  */
 public final class MethodRights {
-    private static final Map<String, MethodRow> ROWS = table(
+    private static final List<MethodRow> ROWS = List.of(
             row("Producer/Produce").restricts(RequestChecks::produce).counts(PRODUCER_BYTE_RATE),
             row("Producer/ProduceStream").restricts(RequestChecks::produce).counts(PRODUCER_BYTE_RATE),
             row("Batches/Locate").restricts(RequestChecks::locate),
@@ -78,8 +71,6 @@ public final class MethodRights {
             row("Query/Query")
                     .needsEach(READ, TOPIC, QueryRequest::getTopicsList, QueriedTopic::getName)
                     .counts(CONSUMER_BYTE_RATE),
-            // A statement reads through Query and Fetch, which check its caller's rights and count its bytes.
-            row("Sql/Execute").checks(RequestChecks::sql),
             row("Consumer/Consume")
                     .checks(RequestChecks::consume)
                     .shows(VisibleParts::consumed)
@@ -117,28 +108,6 @@ public final class MethodRights {
                     .needs(READ, GROUP, SetGroupOffsetsRequest::getName)
                     .needsEach(READ, TOPIC, SetGroupOffsetsRequest::getOffsetsList, NewGroupOffset::getTopic),
             row("Groups/Delete").needs(DELETE, GROUP, DeleteGroupRequest::getName),
-            // work queues
-            row("QueueAdmin/Create").checks(QueueRights::create).mutates(QueueRights::createdPartitions),
-            row("QueueAdmin/List").shows(QueueRights::listed),
-            row("QueueAdmin/Measure").checks(QueueRights::measure),
-            row("QueueAdmin/Describe").checks(onQueue(DESCRIBE, DescribeQueueRequest::getName)),
-            row("QueueAdmin/Browse")
-                    .checks(onQueue(READ, BrowseQueueRequest::getName))
-                    .counts(CONSUMER_BYTE_RATE),
-            row("QueueAdmin/Purge").checks(onQueue(READ, PurgeQueueRequest::getName)),
-            row("QueueAdmin/Delete").checks(QueueRights::delete).mutates(QueueRights::deletedPartitions),
-            row("Peers/TemporaryQueues").openTo(Audience.NODES),
-            // exchanges
-            row("ExchangeAdmin/CreateHost").needsOnCluster(ALTER),
-            row("ExchangeAdmin/ListHosts").needsOnCluster(DESCRIBE),
-            row("ExchangeAdmin/DeleteHost").needsOnCluster(ALTER),
-            row("ExchangeAdmin/Create").needsOnCluster(ALTER),
-            row("ExchangeAdmin/List").needsOnCluster(DESCRIBE),
-            row("ExchangeAdmin/Delete").needsOnCluster(ALTER),
-            row("ExchangeAdmin/Bind").needsOnCluster(ALTER),
-            row("ExchangeAdmin/Unbind").needsOnCluster(ALTER),
-            row("ExchangeAdmin/ListBindings").needsOnCluster(DESCRIBE),
-            row("ExchangeAdmin/ListConnections").needsOnCluster(DESCRIBE),
             // transactions
             row("Transactions/Begin").needs(WRITE, TRANSACTIONAL_ID, BeginTransactionRequest::getTransactionalId),
             row("Transactions/CommitOffsets")
@@ -203,18 +172,6 @@ public final class MethodRights {
             row("Backups/ListStoredTopics").needsOnCluster(ALTER),
             row("Backups/CutStoredTopics").needsOnCluster(ALTER),
             row("Backups/RestoreStoredPartition").needsOnCluster(ALTER),
-            // A mirror makes the nodes connect anywhere, and can copy ACLs, so it needs the right that can also grant
-            // any ACL.
-            row("Mirrors/Create").needsOnCluster(ALTER).shows(MirrorRights::described),
-            row("Mirrors/Alter").needsOnCluster(ALTER).shows(MirrorRights::described),
-            row("Mirrors/List").needsOnCluster(DESCRIBE),
-            row("Mirrors/Describe").needsOnCluster(DESCRIBE).shows(MirrorRights::described),
-            row("Mirrors/Pause").needsOnCluster(ALTER).shows(MirrorRights::described),
-            row("Mirrors/Resume").needsOnCluster(ALTER).shows(MirrorRights::described),
-            row("Mirrors/Promote").needsOnCluster(ALTER),
-            row("Mirrors/Verify").needsOnCluster(ALTER),
-            row("Mirrors/Delete").needsOnCluster(ALTER),
-            row("Mirrors/MeasureNode").openTo(Audience.NODES),
             // MQTT. A route or a rule can grant access to any topic, so it needs the right that can also grant any ACL.
             row("Mqtt/SetRoute").needsOnCluster(ALTER),
             row("Mqtt/RemoveRoute").needsOnCluster(ALTER),
@@ -247,24 +204,11 @@ public final class MethodRights {
 
     private MethodRights() {}
 
-    /** By method, as gRPC names it. */
-    public static Map<String, MethodRow> rows() {
+    public static List<MethodRow> rows() {
         return ROWS;
-    }
-
-    private static MethodRow row(String method) {
-        return MethodRow.of("akkord.v1." + method);
-    }
-
-    private static <Q> BiConsumer<Rights, Q> onQueue(Operation operation, Function<Q, String> name) {
-        return (rights, request) -> rights.require(operation, QueueName.resource(name.apply(request)));
     }
 
     private static <Q> Function<Q, String> idOf(Function<Q, akkord.protocol.grpc.v1.Transaction> transaction) {
         return request -> transaction.apply(request).getTransactionalId();
-    }
-
-    private static Map<String, MethodRow> table(MethodRow... rows) {
-        return Arrays.stream(rows).collect(Collectors.toUnmodifiableMap(MethodRow::method, row -> row));
     }
 }

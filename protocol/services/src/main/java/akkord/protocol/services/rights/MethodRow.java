@@ -15,7 +15,7 @@ import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row of {@link MethodRights}. The functions take the messages of the row's method; a function for another type
+ * The rights that one gRPC method requires. The functions take the messages of the row's method; a function for another type
  * fails every call.
  *
  * @param method the gRPC name, such as {@code akkord.v1.Topics/Create}
@@ -49,7 +49,7 @@ public record MethodRow(
     }
 
     /** A row that admits every user, until checks are added. */
-    static MethodRow of(String method) {
+    public static MethodRow of(String method) {
         return new MethodRow(
                 method,
                 Audience.USERS,
@@ -59,19 +59,24 @@ public record MethodRow(
                 (request, counts) -> 0);
     }
 
-    MethodRow openTo(Audience who) {
+    /** @param method a method of {@code akkord.v1}, such as {@code Topics/Create} */
+    public static MethodRow row(String method) {
+        return of("akkord.v1." + method);
+    }
+
+    public MethodRow openTo(Audience who) {
         return new MethodRow(method, who, check, filter, quota, partitions);
     }
 
-    MethodRow needsOnCluster(Operation operation) {
+    public MethodRow needsOnCluster(Operation operation) {
         return checks((Rights rights, Message request) -> rights.require(operation, Resource.CLUSTER));
     }
 
-    <Q extends Message> MethodRow needs(Operation operation, ResourceType type, Function<Q, String> name) {
+    public <Q extends Message> MethodRow needs(Operation operation, ResourceType type, Function<Q, String> name) {
         return checks((Rights rights, Q request) -> rights.require(operation, new Resource(type, name.apply(request))));
     }
 
-    <Q extends Message, P> MethodRow needsEach(
+    public <Q extends Message, P> MethodRow needsEach(
             Operation operation, ResourceType type, Function<Q, List<P>> parts, Function<P, String> name) {
         return checks((Rights rights, Q request) -> parts.apply(request).stream()
                 .map(name)
@@ -79,7 +84,7 @@ public record MethodRow(
                 .forEach(each -> rights.require(operation, new Resource(type, each))));
     }
 
-    <Q extends Message> MethodRow checks(BiConsumer<Rights, Q> more) {
+    public <Q extends Message> MethodRow checks(BiConsumer<Rights, Q> more) {
         return restricts((Rights rights, Q request) -> {
             more.accept(rights, request);
             return request;
@@ -87,7 +92,7 @@ public record MethodRow(
     }
 
     @SuppressWarnings("unchecked") // see above
-    <Q extends Message> MethodRow restricts(BiFunction<Rights, Q, Q> more) {
+    public <Q extends Message> MethodRow restricts(BiFunction<Rights, Q, Q> more) {
         return new MethodRow(
                 method,
                 audience,
@@ -98,16 +103,16 @@ public record MethodRow(
     }
 
     @SuppressWarnings("unchecked") // see above
-    <R extends Message> MethodRow shows(Filter<R> visible) {
+    public <R extends Message> MethodRow shows(Filter<R> visible) {
         return new MethodRow(method, audience, check, (Filter<Message>) visible, quota, partitions);
     }
 
-    MethodRow counts(QuotaKind bytes) {
+    public MethodRow counts(QuotaKind bytes) {
         return new MethodRow(method, audience, check, filter, bytes, partitions);
     }
 
     @SuppressWarnings("unchecked") // see above
-    <Q extends Message> MethodRow mutates(ToLongBiFunction<Q, PartitionCounts> count) {
+    public <Q extends Message> MethodRow mutates(ToLongBiFunction<Q, PartitionCounts> count) {
         return new MethodRow(method, audience, check, filter, QuotaKind.CONTROLLER_MUTATION_RATE, (ToLongBiFunction<
                         Message, PartitionCounts>)
                 count);

@@ -1,6 +1,5 @@
 package akkord.protocol.services.rights;
 
-import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.AcknowledgedRange;
 import akkord.protocol.grpc.v1.ConsumeRequest;
@@ -11,17 +10,15 @@ import akkord.protocol.grpc.v1.LocateTopicRequest;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.ProduceBatchesRequest;
 import akkord.protocol.grpc.v1.ProduceRequest;
-import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
-import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Checks of rights that depend on a request's contents. Each throws a RefusedException. */
-final class RequestChecks {
+public final class RequestChecks {
     private RequestChecks() {}
 
     /**
@@ -69,14 +66,6 @@ final class RequestChecks {
                 .forEach(topic -> rights.require(Operation.READ, Resource.topic(topic)));
     }
 
-    /** A statement takes a process, which a user who can read no topic must not start. */
-    static void sql(Rights rights, SqlRequest request) {
-        if (!rights.allowsAny(Operation.READ, ResourceType.TOPIC))
-            throw new RefusedException(
-                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-                    "not authorized: SQL needs an ACL that allows READ on a topic");
-    }
-
     static void createTopic(Rights rights, CreateTopicRequest request) {
         onTopicOrCluster(rights, Operation.CREATE, Resource.topic(request.getName()));
         deadLetterQueue(rights, request.getConfigMap());
@@ -93,7 +82,7 @@ final class RequestChecks {
         onTopicOrCluster(rights, Operation.DELETE, Resource.topic(request.getName()));
     }
 
-    static void onTopicOrCluster(Rights rights, Operation operation, Resource topic) {
+    public static void onTopicOrCluster(Rights rights, Operation operation, Resource topic) {
         rights.require(operation, rights.allows(operation, Resource.CLUSTER) ? Resource.CLUSTER : topic);
     }
 

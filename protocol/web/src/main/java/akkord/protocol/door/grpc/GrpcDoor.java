@@ -8,7 +8,6 @@ import akka.stream.javadsl.TLSPlacebo;
 import akkord.protocol.door.grpc.port.HttpPort;
 import akkord.protocol.door.grpc.port.PortAccess;
 import akkord.protocol.services.access.DoorSecurity;
-import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.HealthService;
 import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.services.rights.MethodRights;
@@ -63,11 +62,6 @@ public final class GrpcDoor {
     /** Authenticates the plain HTTP requests on this port. */
     public PortAccess access() {
         return requests;
-    }
-
-    /** Makes the services and opens the door. */
-    public static CompletionStage<OpenDoor> bind(ActorSystem<?> system, DoorContext context, String host, int port) {
-        return prepare(new NodeServices(system, context), host, port).open();
     }
 
     /**

@@ -21,7 +21,6 @@ import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.node.NodeServices;
-import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.rights.MethodRow;
 import io.grpc.Status;
 import java.util.HashMap;
@@ -84,7 +83,7 @@ final class GuardedRequests implements PortAccess {
 
     CompletionStage<HttpResponse> serve(HttpRequest request) {
         String method = String.join("/", request.getUri().pathSegments());
-        MethodRow row = MethodRights.rows().get(method);
+        MethodRow row = services.rights().get(method);
         if (row == null)
             return refuse(
                     request,

@@ -11,7 +11,6 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.partition.Acks;
-import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.DeadLetter.Cause;
 import akkord.protocol.share.DeadLetters;
@@ -36,7 +35,7 @@ class DeadLetterCopyTest extends DoorCalls {
     @BeforeAll
     static void open() {
         door = new RunningDoor("akkord.grpc.dead-letters.copy-size-max = 2 KiB");
-        letters = new NodeServices(door.system, door.node.context()).deadLetters();
+        letters = new AllServices(door.system, door.node.context()).core.deadLetters();
     }
 
     @AfterEach

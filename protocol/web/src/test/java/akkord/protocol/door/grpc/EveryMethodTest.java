@@ -21,7 +21,6 @@ import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.access.GuardedServices;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.node.ServiceSettings;
-import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.rights.MethodRow;
 import akkord.protocol.services.topic.TopicContext;
 import akkord.protocol.services.topic.TopicCreation;
@@ -53,10 +52,14 @@ class EveryMethodTest {
     private static final Set<String> SCHEMA_LISTS = Set.of("Schemas/ListSubjects", "Schemas/ListVersions");
 
     private static SecuredDoor door;
+    private static Map<String, MethodRow> rows;
 
     @BeforeAll
     static void open() {
         door = new SecuredDoor("SASL_PLAINTEXT", Map.of(), "");
+        rows = new AllServices(door.running.system, door.running.node.context())
+                .forDoors()
+                .rights();
         door.running.node.markOtherNodeDown();
         door.user("admin").produce(DoorCalls.one(SECRET, "a million"));
     }
@@ -68,7 +71,7 @@ class EveryMethodTest {
 
     @Test
     void everyMethodHasARowAndEveryRowAMethod() throws Exception {
-        assertThat(MethodRights.rows().keySet().stream().filter(method -> !method.startsWith("grpc.")))
+        assertThat(rows.keySet().stream().filter(method -> !method.startsWith("grpc.")))
                 .containsExactlyInAnyOrderElementsOf(ProtoMethods.all().keySet());
     }
 
@@ -93,7 +96,7 @@ class EveryMethodTest {
     void withoutCredentialsOnlyHealthIsTold() {
         SecuredDoor.Client stranger = door.client(InsecureChannelCredentials.create(), Map.of());
         Message nothing = ListTopicsRequest.getDefaultInstance();
-        for (String method : MethodRights.rows().keySet()) {
+        for (String method : rows.keySet()) {
             if (method.equals("grpc.health.v1.Health/Check"))
                 assertThat(stranger.call(method, nothing, HealthCheckResponse.getDefaultInstance())
                                 .getStatus())
@@ -145,7 +148,7 @@ class EveryMethodTest {
     void everyTopicAndGroupThatARequestNamesIsChecked() throws Exception {
         Rights rights = allBut(resource -> resource.name().equals(SECRET) || resource.equals(Resource.CLUSTER));
         for (Map.Entry<String, MethodDescriptor> method : ProtoMethods.all().entrySet()) {
-            MethodRow row = MethodRights.rows().get(method.getKey());
+            MethodRow row = rows.get(method.getKey());
             if (row.audience() == MethodRow.Audience.NODES) continue;
             for (String named : List.of("topic", "topics", "group", "transactional_id", "subject")) {
                 Message request = ProtoMethods.filled(
@@ -183,8 +186,7 @@ class EveryMethodTest {
                     : Set.of("topic", "topics", "group", "groups", "failure", "obstacles");
             Message answer = ProtoMethods.filled(
                     method.getValue().getOutputType(), field -> names.contains(field) ? SECRET : "open");
-            assertThat(String.valueOf(
-                            MethodRights.rows().get(method.getKey()).filter().visible(rights, answer)))
+            assertThat(String.valueOf(rows.get(method.getKey()).filter().visible(rights, answer)))
                     .as(name)
                     .doesNotContain(SECRET);
         }
@@ -192,7 +194,7 @@ class EveryMethodTest {
 
     @Test
     void metricsAreNotForWhoIsDeniedOneTopicOrGroup() {
-        MethodRow row = MethodRights.rows().get("akkord.v1.Monitor/Scrape");
+        MethodRow row = rows.get("akkord.v1.Monitor/Scrape");
         for (Resource denied : List.of(Resource.topic(SECRET), Resource.group(SECRET)))
             assertThatThrownBy(() -> row.check().apply(allBut(denied::equals), ScrapeRequest.getDefaultInstance()))
                     .isInstanceOf(RefusedException.class);
@@ -201,7 +203,7 @@ class EveryMethodTest {
     @Test
     void aMemberIsNotGivenATopicThatItMayNotRead() throws Exception {
         Message assigned = ProtoMethods.filled(ConsumeResponse.getDescriptor(), field -> SECRET);
-        MethodRow row = MethodRights.rows().get("akkord.v1.Consumer/Consume");
+        MethodRow row = rows.get("akkord.v1.Consumer/Consume");
         assertThatThrownBy(() -> row.filter().visible(allBut(Resource.topic(SECRET)::equals), assigned))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageNotContaining(SECRET);
@@ -217,7 +219,7 @@ class EveryMethodTest {
                 event("leader-elected", "orders-1, " + SECRET + "-3.", Map.of()),
                 event("rebalance-ended", "moved", Map.of("group", "billing", "moves", SECRET + "-0")),
                 event("rebalance-ended", "ended", Map.of("group", "board")));
-        MethodRow row = MethodRights.rows().get("akkord.v1.Cluster/Watch");
+        MethodRow row = rows.get("akkord.v1.Cluster/Watch");
         Rights denied = allBut(Set.of(Resource.topic(SECRET), Resource.group("board"))::contains);
         Rights oneTopic = allBut(resource -> !resource.name().equals("orders"));
         assertThat(events.stream().filter(event -> row.filter().visible(denied, event) != null))

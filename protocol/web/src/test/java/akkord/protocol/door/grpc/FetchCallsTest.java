@@ -14,7 +14,6 @@ import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionView;
-import akkord.protocol.services.node.NodeServices;
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import org.junit.jupiter.api.Test;
@@ -203,7 +202,8 @@ class FetchCallsTest extends DoorCalls {
         door.node.partition("passed", 0).claimCodec(1, 1);
         TopicIdPartition partition = new TopicIdPartition(
                 door.node.image().topic("passed").orElseThrow().id(), 0);
-        var scan = new NodeServices(door.system, door.node.context())
+        var scan = new AllServices(door.system, door.node.context())
+                .core
                 .delayedRecords()
                 .scan(partition, 1, 10);
         assertThat(scan.toCompletableFuture().get().end()).isEqualTo(3);

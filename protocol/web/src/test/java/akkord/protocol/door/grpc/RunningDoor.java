@@ -47,7 +47,7 @@ final class RunningDoor implements AutoCloseable {
         node = new MemoryNode(system);
         security = secured.apply(node);
         try {
-            door = GrpcDoor.bind(system, node.context(security), "127.0.0.1", 0)
+            door = AllServices.bind(system, node.context(security), "127.0.0.1", 0)
                     .toCompletableFuture()
                     .get(SECONDS_MAX, TimeUnit.SECONDS);
         } catch (Exception e) {

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Administers queues over gRPC. Its rows in {@code MethodRights} check the caller's rights. */
+/** Administers queues over gRPC. Its rows in {@code QueueRights} check the caller's rights. */
 public final class QueueAdminService implements QueueAdmin {
 
     /** The most names in Measure, and the most messages in Browse. queues.proto states it. */

@@ -1,0 +1,93 @@
+package akkord.protocol.services.queue.wiring;
+
+import static akkord.protocol.security.Operation.ALTER;
+import static akkord.protocol.security.Operation.DESCRIBE;
+import static akkord.protocol.security.Operation.READ;
+import static akkord.protocol.security.QuotaKind.CONSUMER_BYTE_RATE;
+import static akkord.protocol.services.rights.MethodRow.row;
+
+import akkord.protocol.grpc.v1.BrowseQueueRequest;
+import akkord.protocol.grpc.v1.CreateQueueRequest;
+import akkord.protocol.grpc.v1.DeleteQueueRequest;
+import akkord.protocol.grpc.v1.DescribeQueueRequest;
+import akkord.protocol.grpc.v1.ListQueuesResponse;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
+import akkord.protocol.grpc.v1.PurgeQueueRequest;
+import akkord.protocol.grpc.v1.QueueKind;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.quota.PartitionCounts;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.Rights;
+import akkord.protocol.services.queue.proto.QueueProtos;
+import akkord.protocol.services.rights.MethodRow;
+import akkord.protocol.services.rights.MethodRow.Audience;
+import akkord.protocol.services.rights.RequestChecks;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** The rights of {@code QueueAdmin} and {@code ExchangeAdmin}. ACLs name a queue by {@link QueueName#resource}. */
+final class QueueRights {
+
+    static final List<MethodRow> ROWS = List.of(
+            // work queues
+            row("QueueAdmin/Create").checks(QueueRights::create).mutates(QueueRights::createdPartitions),
+            row("QueueAdmin/List").shows(QueueRights::listed),
+            row("QueueAdmin/Measure").checks(QueueRights::measure),
+            row("QueueAdmin/Describe").checks(onQueue(DESCRIBE, DescribeQueueRequest::getName)),
+            row("QueueAdmin/Browse")
+                    .checks(onQueue(READ, BrowseQueueRequest::getName))
+                    .counts(CONSUMER_BYTE_RATE),
+            row("QueueAdmin/Purge").checks(onQueue(READ, PurgeQueueRequest::getName)),
+            row("QueueAdmin/Delete").checks(QueueRights::delete).mutates(QueueRights::deletedPartitions),
+            row("Peers/TemporaryQueues").openTo(Audience.NODES),
+            // exchanges
+            row("ExchangeAdmin/CreateHost").needsOnCluster(ALTER),
+            row("ExchangeAdmin/ListHosts").needsOnCluster(DESCRIBE),
+            row("ExchangeAdmin/DeleteHost").needsOnCluster(ALTER),
+            row("ExchangeAdmin/Create").needsOnCluster(ALTER),
+            row("ExchangeAdmin/List").needsOnCluster(DESCRIBE),
+            row("ExchangeAdmin/Delete").needsOnCluster(ALTER),
+            row("ExchangeAdmin/Bind").needsOnCluster(ALTER),
+            row("ExchangeAdmin/Unbind").needsOnCluster(ALTER),
+            row("ExchangeAdmin/ListBindings").needsOnCluster(DESCRIBE),
+            row("ExchangeAdmin/ListConnections").needsOnCluster(DESCRIBE));
+
+    private QueueRights() {}
+
+    private static <Q> BiConsumer<Rights, Q> onQueue(Operation operation, Function<Q, String> name) {
+        return (rights, request) -> rights.require(operation, QueueName.resource(name.apply(request)));
+    }
+
+    static void create(Rights rights, CreateQueueRequest request) {
+        RequestChecks.onTopicOrCluster(rights, Operation.CREATE, QueueName.resource(request.getName()));
+        new QueueConfig(request.getName(), QueueProtos.options(request.getSettings()))
+                .deadLetterTarget()
+                .ifPresent(target -> rights.require(Operation.WRITE, QueueName.resource(target)));
+    }
+
+    static void delete(Rights rights, DeleteQueueRequest request) {
+        RequestChecks.onTopicOrCluster(rights, Operation.DELETE, QueueName.resource(request.getName()));
+    }
+
+    static void measure(Rights rights, MeasureQueuesRequest request) {
+        for (String name : request.getNamesList()) rights.require(Operation.DESCRIBE, QueueName.resource(name));
+    }
+
+    static ListQueuesResponse listed(Rights rights, ListQueuesResponse all) {
+        return ListQueuesResponse.newBuilder()
+                .addAllQueues(all.getQueuesList().stream()
+                        .filter(queue -> rights.sees(QueueName.resource(queue.getName())))
+                        .toList())
+                .build();
+    }
+
+    static long createdPartitions(CreateQueueRequest request, PartitionCounts counts) {
+        return request.getSettings().getKind() == QueueKind.QUEUE_KIND_DURABLE ? counts.created(1) : 0;
+    }
+
+    static long deletedPartitions(DeleteQueueRequest request, PartitionCounts counts) {
+        return counts.deleted(QueueName.topic(request.getName()));
+    }
+}

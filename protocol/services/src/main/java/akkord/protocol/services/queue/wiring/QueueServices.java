@@ -1,0 +1,173 @@
+package akkord.protocol.services.queue.wiring;
+
+import akka.NotUsed;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.stream.javadsl.Source;
+import akkord.protocol.backup.BackupHolds;
+import akkord.protocol.grpc.v1.ExchangeAdmin;
+import akkord.protocol.grpc.v1.ExchangeAdminClient;
+import akkord.protocol.grpc.v1.QueueAdmin;
+import akkord.protocol.grpc.v1.QueueFramesPart;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metrics.Family;
+import akkord.protocol.metrics.Reporter;
+import akkord.protocol.queue.DurableSettings;
+import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.access.GuardedServices.Service;
+import akkord.protocol.services.access.Login;
+import akkord.protocol.services.access.PeerClients;
+import akkord.protocol.services.broker.Broker;
+import akkord.protocol.services.broker.BrokerContext;
+import akkord.protocol.services.broker.ExchangeAdminService;
+import akkord.protocol.services.exchange.Connection;
+import akkord.protocol.services.exchange.VirtualHost;
+import akkord.protocol.services.node.DoorContext;
+import akkord.protocol.services.node.ServiceSettings;
+import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.admin.QueueAdminService;
+import akkord.protocol.services.queue.admin.QueueMetrics;
+import akkord.protocol.services.queue.durable.DurableContext;
+import akkord.protocol.services.queue.durable.DurableQueues;
+import akkord.protocol.services.queue.guard.GuardedQueues;
+import akkord.protocol.services.queue.temporary.CombinedQueues;
+import akkord.protocol.services.queue.temporary.TemporaryQueues;
+import akkord.protocol.services.rights.MethodRow;
+import akkord.protocol.services.wiring.QueueModule;
+import akkord.protocol.services.wiring.ServiceParts;
+import com.google.common.base.Suppliers;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The queues and exchanges of one node. Each part is built at its first use, so a node without queues loads none of their classes. */
+public final class QueueServices implements QueueModule {
+
+    private final ServiceParts parts;
+    private final ActorSystem<?> system;
+    private final DoorContext context;
+    private final Supplier<DurableQueues> durable = Suppliers.memoize(this::newDurable);
+    private final Supplier<TemporaryQueues> temporary = Suppliers.memoize(this::newTemporary);
+    private final Supplier<Queues> all = Suppliers.memoize(() -> temporary.get().open());
+    private final Supplier<Broker> broker = Suppliers.memoize(this::newBroker);
+    private final Supplier<QueueMetrics> queueMetrics = Suppliers.memoize(this::newMetrics);
+    private volatile Reporter exchangeMetrics = List::of;
+
+    public QueueServices(ServiceParts parts) {
+        this.parts = parts;
+        system = parts.system;
+        context = parts.context;
+    }
+
+    @Override
+    public List<Service<?>> services() {
+        Supplier<PeerClients<ExchangeAdminClient>> peers = Suppliers.memoize(
+                () -> new PeerClients<>(context.peers(system), ExchangeAdminClient::create, channel -> channel));
+        return List.of(
+                new Service<>(QueueAdmin.name, QueueAdmin.class, new QueueAdminService(all)),
+                Service.perCaller(
+                        ExchangeAdmin.name,
+                        ExchangeAdmin.class,
+                        caller -> new ExchangeAdminService(
+                                broker, caller.login(), node -> peers.get().of(node))));
+    }
+
+    @Override
+    public List<MethodRow> rights() {
+        return QueueRights.ROWS;
+    }
+
+    @Override
+    public Queues queues(CallerServices caller) {
+        CombinedQueues unguarded = temporary.get().open();
+        return new GuardedQueues(unguarded, unguarded::generateName, caller.login(), parts.guards);
+    }
+
+    @Override
+    public CompletionStage<VirtualHost> open(Login login, String host, Connection connection) {
+        return broker.get().open(login, host, connection);
+    }
+
+    @Override
+    public Source<QueueFramesPart, NotUsed> servePeer(Source<QueueFramesPart, NotUsed> in) {
+        return temporary.get().serve(in);
+    }
+
+    @Override
+    public CompletionStage<List<Family>> metrics() {
+        return queueMetrics.get().report().thenApply(families -> Stream.concat(
+                        families.stream(), exchangeMetrics.report().stream())
+                .toList());
+    }
+
+    /** Returns the durable queues without any check of rights. */
+    public DurableQueues durableQueues() {
+        return durable.get();
+    }
+
+    /** Starts to forward the topics that are bound to exchanges, although no client of this node may use exchanges. */
+    public void forwardBoundTopics() {
+        broker.get().follow();
+    }
+
+    private DurableQueues newDurable() {
+        DurableContext inside = new DurableContext(
+                context.nodeId(),
+                context.metadata(),
+                context.controller(),
+                context.leaders(),
+                context.queues(),
+                parts.creation,
+                parts.fetch.forMembers(),
+                parts.produce::produceNumbered,
+                NodeMemory.of(system),
+                BackupHolds.of(system),
+                () -> CoordinatedShutdown.get(system).getShutdownReason().isPresent(),
+                system.executionContext(),
+                system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
+                settings());
+        return new DurableQueues(
+                inside, broker::get, (queue, message) -> temporary.get().deadLetterRefused(queue, message));
+    }
+
+    private TemporaryQueues newTemporary() {
+        return new TemporaryQueues(
+                context.nodeId(),
+                context.peers(system),
+                context.metadata(),
+                context.folders(),
+                () -> durable.get().open(),
+                broker::get);
+    }
+
+    private Broker newBroker() {
+        Broker created = new Broker(new BrokerContext(
+                system,
+                context.nodeId(),
+                context.metadata(),
+                context.controller(),
+                context.exchanges(),
+                () -> temporary.get().open(),
+                () -> parts.collected.get().ownClient(),
+                parts.guards,
+                context.folders(),
+                settings()));
+        exchangeMetrics = created::report;
+        return created;
+    }
+
+    private QueueMetrics newMetrics() {
+        return new QueueMetrics(
+                context.nodeId(),
+                context.metadata(),
+                name -> all.get().describe(name),
+                () -> temporary.get().countsHere(),
+                system.settings().config().getConfig("akkord.metrics"));
+    }
+
+    private DurableSettings settings() {
+        return ServiceSettings.forQueues(system.settings().config());
+    }
+}

@@ -1,0 +1,33 @@
+package akkord.sharding.node;
+
+import akka.actor.typed.ActorSystem;
+import akkord.protocol.services.mirror.MirrorServices;
+import akkord.protocol.services.node.DoorContext;
+import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.services.queue.wiring.QueueServices;
+import akkord.protocol.services.sql.SqlServices;
+import akkord.protocol.services.wiring.CoreServices;
+import akkord.protocol.services.wiring.ServiceParts;
+
+/** The modules that bring a node's services. The node uses them directly; doors get only {@link #forDoors}. */
+final class NodeModules {
+
+    final CoreServices core;
+    final QueueServices queues;
+    final MirrorServices mirrors;
+    final SqlServices sql;
+    private final NodeServices forDoors;
+
+    NodeModules(ActorSystem<?> system, DoorContext context) {
+        ServiceParts parts = new ServiceParts(system, context, this::forDoors);
+        queues = new QueueServices(parts);
+        mirrors = new MirrorServices(parts);
+        sql = new SqlServices(parts);
+        core = new CoreServices(parts, queues);
+        forDoors = core.collect(mirrors, sql);
+    }
+
+    NodeServices forDoors() {
+        return forDoors;
+    }
+}
