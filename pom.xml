@@ -18,16 +18,20 @@
     <module>protocol/api</module>
     <module>protocol/schemas</module>
     <module>protocol/services</module>
+    <module>protocol/queues</module>
+    <module>protocol/mirrors</module>
+    <module>protocol/sql/service</module>
     <module>protocol/net</module>
     <module>protocol/kafka</module>
     <module>protocol/mqtt</module>
     <module>protocol/stomp</module>
     <module>protocol/amqp</module>
     <module>protocol/web</module>
-    <module>protocol/engine</module>
-    <module>protocol/postgres</module>
+    <module>protocol/sql/engine</module>
+    <module>protocol/sql/postgres</module>
     <module>persistence</module>
     <module>actors</module>
+    <module>sharding/cli</module>
     <module>sharding</module>
     <module>sharding/client</module>
     <module>sharding/packages</module>
@@ -181,6 +185,9 @@
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-queues</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mirrors</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mqtt</artifactId><version>${project.version}</version></dependency>
@@ -191,6 +198,7 @@
       <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-postgres</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-persistence</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-actors</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>akkord</groupId><artifactId>akkord-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-sharding</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>akkord</groupId><artifactId>akkord-client</artifactId><version>${project.version}</version></dependency>
     </dependencies>
@@ -280,6 +288,7 @@
             <includes>
               <include>*/src/*/java/**/*.java</include>
               <include>*/*/src/*/java/**/*.java</include>
+              <include>protocol/sql/*/src/*/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
             </includes>
             <!-- also removes unused imports -->

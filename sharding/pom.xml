@@ -5,12 +5,12 @@
   <artifactId>akkord-sharding</artifactId>
   <name>Akkord sharding: where it lives, and the node</name>
 
-  <properties>
-    <picocli.sources>${project.build.directory}/picocli-sources</picocli.sources>
-  </properties>
-
   <dependencies>
     <dependency><groupId>akkord</groupId><artifactId>akkord-actors</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-cli</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-queues</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mirrors</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-sql</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-kafka</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mqtt</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-stomp</artifactId></dependency>
@@ -19,11 +19,7 @@
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-postgres</artifactId></dependency>
     <!-- only for the class path, which the SQL engine's process inherits -->
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-engine</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-sharding-typed_${scala.binary}</artifactId></dependency>
-    <!-- only to compile against: its own classes are for Java 5, which no class archive takes, so that each start would
-         verify them anew (a tenth of its time); they are compiled below from the sources it publishes -->
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-actor-testkit-typed_${scala.binary}</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -76,39 +72,8 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>picocli</id>
-            <phase>process-classes</phase>
-            <goals><goal>compile</goal></goals>
-            <configuration>
-              <compileSourceRoots><root>${picocli.sources}</root></compileSourceRoots>
-              <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"><arg>-nowarn</arg></compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <id>picocli-sources</id>
-            <phase>generate-sources</phase>
-            <goals><goal>unpack</goal></goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version><classifier>sources</classifier>
-                  <includes>**/*.java</includes>
-                  <outputDirectory>${picocli.sources}</outputDirectory>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
           <!-- apart from the others, because only the SQL engine's process has it on its class path -->
           <execution>
             <id>sql-lib</id>

@@ -7,6 +7,9 @@
 
   <dependencies>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-queues</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-mirrors</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-sql</artifactId><scope>test</scope></dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId>
       <exclusions>

@@ -23,7 +23,7 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>akkord</groupId><artifactId>akkord-sharding</artifactId><optional>true</optional>
+      <groupId>akkord</groupId><artifactId>akkord-cli</artifactId><optional>true</optional>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>
@@ -94,7 +94,7 @@
               <filters>
                 <filter><artifact>akkord:akkord-protocol</artifact><excludes><exclude>%regex[(?!.*class$).*]</exclude></excludes></filter>
                 <filter><artifact>akkord:akkord-protocol-api</artifact><excludes><exclude>%regex[(?!.*class$).*]</exclude></excludes></filter>
-                <filter><artifact>akkord:akkord-sharding</artifact><excludes><exclude>%regex[(?!.*class$).*]</exclude></excludes></filter>
+                <filter><artifact>akkord:akkord-cli</artifact><excludes><exclude>%regex[(?!.*class$).*]</exclude></excludes></filter>
               </filters>
             </configuration>
           </execution>

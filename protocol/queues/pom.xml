@@ -1,0 +1,17 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>akkord</groupId><artifactId>akkord</artifactId><version>0.4.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>akkord-protocol-queues</artifactId>
+  <name>Akkord queues: durable and temporary queues, and exchanges</name>
+
+  <dependencies>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId></dependency>
+    <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-actor-testkit-typed_${scala.binary}</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-stream-testkit_${scala.binary}</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <testResources><testResource><directory>../src/test/resources</directory></testResource></testResources>
+  </build>
+</project>
