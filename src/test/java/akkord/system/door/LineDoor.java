@@ -17,10 +17,9 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.services.access.Credentials;
 import akkord.protocol.services.access.LoginRequest;
@@ -139,9 +138,7 @@ public final class LineDoor implements Door {
     private static Flow<String, String, NotUsed> publish(Client client, String topic) {
         Publisher publisher = client.publisher();
         return Flow.<String>create()
-                .map(value -> NewRecord.newBuilder()
-                        .setValue(com.google.protobuf.ByteString.copyFromUtf8(value))
-                        .build())
+                .map(value -> new LogRecord(null, com.google.protobuf.ByteString.copyFromUtf8(value), List.of()))
                 .mapAsync(
                         publisher.inFlightMax(),
                         record -> publisher.publish(topic, List.of(PostedRecord.anywhere(record))))
@@ -189,8 +186,8 @@ public final class LineDoor implements Door {
         return "ERROR " + why.code() + " " + why.getMessage();
     }
 
-    private static String text(FetchedRecord record) {
-        return record.getOffset() + " " + record.getValue().toStringUtf8();
+    private static String text(LogRecord record) {
+        return record.offset() + " " + record.valueOrEmpty().toStringUtf8();
     }
 
     private static List<String> words(String line) {

@@ -36,6 +36,7 @@ import akkord.protocol.queue.field.Property;
 import akkord.protocol.queue.field.QueueArguments;
 import akkord.protocol.services.client.PostedRecord;
 import akkord.protocol.services.client.Publisher;
+import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -566,7 +567,7 @@ class ExchangesTest {
         headers.forEach(
                 (name, text) -> record.addHeadersBuilder().setName(name).setValue(ByteString.copyFromUtf8(text)));
         try (Publisher publisher = node.logIn("admin").publisher()) {
-            await(publisher.publish(topic, List.of(PostedRecord.anywhere(record.build()))));
+            await(publisher.publish(topic, List.of(PostedRecord.anywhere(RecordProtos.record(record.build())))));
         }
     }
 

@@ -8,10 +8,10 @@ import akka.stream.KillSwitches;
 import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Link;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.UserIds;
@@ -93,10 +93,7 @@ final class TopicForwarder {
                 .via(leave.<QueueEvent>flow())
                 .collectType(QueueEvent.Delivery.class)
                 .groupedWeightedWithin(
-                        1 << 20,
-                        RECORDS_MAX,
-                        delivery -> (long) delivery.record().getSerializedSize(),
-                        Duration.ofMillis(2))
+                        1 << 20, RECORDS_MAX, delivery -> delivery.record().storedBytes(), Duration.ofMillis(2))
                 .mapAsync(1, this::forward)
                 .runWith(Sink.foreach(acknowledgements.first()::offer), broker.context.system());
     }
@@ -113,14 +110,11 @@ final class TopicForwarder {
     }
 
     /** A record that the exchange itself has written to the topic does not return to it. */
-    private CompletionStage<Routed> publish(FetchedRecord record, int partition) {
+    private CompletionStage<Routed> publish(LogRecord record, int partition) {
         // The group reads by name, so until the binding is removed it also gets the records of a new topic.
         if (!Objects.requireNonNull(link.instance())
                 .existsIn(broker.context.metadata().image())) return completedFuture(Routed.UNROUTABLE);
-        List<RecordHeader> headers = new ArrayList<>();
-        record.getHeadersList()
-                .forEach(header -> headers.add(
-                        new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null)));
+        List<RecordHeader> headers = new ArrayList<>(record.headers());
         UserIds.markUnchecked(headers);
         String path = MessageHeaders.text(headers, PATH_HEADER)
                 .map(earlier -> earlier + "," + topic)
@@ -128,12 +122,12 @@ final class TopicForwarder {
         headers.removeIf(header -> header.name().toStringUtf8().equals(PATH_HEADER));
         headers.add(MessageHeaders.of(PATH_HEADER, path));
         QueueMessage message = new QueueMessage(
-                record.hasKey()
-                        ? record.getKey()
+                record.key() != null
+                        ? record.keyOrEmpty()
                         : ByteString.copyFromUtf8(link.binding().key()),
-                record.getValue(),
+                record.valueOrEmpty(),
                 headers,
-                new CopyId(group(link) + "." + partition, record.getOffset(), CopyId.UNKNOWN));
+                new CopyId(group(link) + "." + partition, record.offset(), CopyId.UNKNOWN));
         if (broker.routing.hasWritten(link.host(), exchange, topic, message)) return completedFuture(Routed.UNROUTABLE);
         return broker.forward(
                 link.host(),
@@ -145,13 +139,13 @@ final class TopicForwarder {
     }
 
     /** Gives a copy up only for its size or content. */
-    private CompletionStage<Routed> skipIfRefused(FetchedRecord record, CallFailure why) {
+    private CompletionStage<Routed> skipIfRefused(LogRecord record, CallFailure why) {
         if (!Broker.refusesMessage(why)) return failedFuture(why);
         broker.routing.dropped.increment();
         LOG.warn(
                 "a destination of exchange {} refuses the record at offset {} of topic {}, and gets no copy: {}",
                 exchange,
-                record.getOffset(),
+                record.offset(),
                 topic,
                 why.getMessage());
         return completedFuture(Routed.UNROUTABLE);

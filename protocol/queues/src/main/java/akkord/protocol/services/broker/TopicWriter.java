@@ -8,7 +8,6 @@ import akkord.protocol.services.client.PostedRecord;
 import akkord.protocol.services.client.Publisher;
 import akkord.protocol.services.client.Receipt;
 import akkord.protocol.services.queue.QueueMessage;
-import akkord.protocol.services.queue.proto.QueueProtos;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -49,11 +48,7 @@ final class TopicWriter {
                 message.sizeInBytes() + ELEMENT_BYTES * (1 + message.headers().size());
         MemoryAccount memory = context.memory().open(Pool.IN_FLIGHT);
         if (!memory.tryReserve(2 * bytes)) return CompletableFuture.failedFuture(MemoryAccount.refusal());
-        Call call = new Call(
-                new PostedRecord(partition, QueueProtos.queued(message).getRecord()),
-                bytes,
-                memory,
-                new CompletableFuture<>());
+        Call call = new Call(new PostedRecord(partition, message.record()), bytes, memory, new CompletableFuture<>());
         if (enqueue(topic, call))
             context.executor()
                     .execute(() -> writeNext(topic, context.ownClient().get().publisher()));

@@ -1,6 +1,6 @@
 package akkord.protocol.services.client;
 
-import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.codec.LogRecord;
 import java.util.OptionalInt;
 
 /**
@@ -8,9 +8,9 @@ import java.util.OptionalInt;
  *
  * @param partition if empty, the record's key decides
  */
-public record PostedRecord(OptionalInt partition, NewRecord record) {
+public record PostedRecord(OptionalInt partition, LogRecord record) {
 
-    public static PostedRecord anywhere(NewRecord record) {
+    public static PostedRecord anywhere(LogRecord record) {
         return new PostedRecord(OptionalInt.empty(), record);
     }
 }

@@ -3,6 +3,7 @@ package akkord.protocol.services.client;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.RecordPosition;
+import akkord.protocol.services.common.RecordProtos;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ final class Posting {
                 all.add(template.toBuilder());
                 partition.ifPresent(all.get(requestOf[i])::setPartition);
             }
-            all.get(requestOf[i]).addRecords(records.get(i).record());
+            all.get(requestOf[i]).addRecords(RecordProtos.proto(records.get(i).record()));
         }
         requests = all.stream().map(ProduceRequest.Builder::build).toList();
     }

@@ -19,12 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Publisher implements AutoCloseable {
 
-    /** A record is held as its values and as part of a batch. */
-    private static final long COPIES = 2;
-
-    /** The objects of a record or header, and its position in the response. */
-    private static final long ELEMENT_BYTES = 200;
-
     private final Producers producers;
     private final CallerServices client;
     private final MemoryBudget memory;
@@ -49,12 +43,13 @@ public final class Publisher implements AutoCloseable {
      * @return fails if no record was acknowledged; {@link CallFailure#of(Throwable)} gives the reason
      */
     public CompletionStage<Receipt> publish(String topic, List<PostedRecord> records) {
+        // A record is held as its values and as part of a batch.
         long bytes = records.stream()
-                .mapToLong(posted -> posted.record().getSerializedSize())
+                .mapToLong(
+                        posted -> posted.record().heapBytes() + posted.record().storedBytes())
                 .sum();
         MemoryAccount account = memory.open(Pool.IN_FLIGHT);
-        boolean fits = account.reserve(COPIES * bytes + ELEMENT_BYTES * elements(records))
-                .isDone();
+        boolean fits = account.reserve(bytes).isDone();
         CompletionStage<Receipt> written =
                 fits ? publishReserved(topic, records) : failedFuture(MemoryAccount.refusal());
         return written.whenComplete((receipt, failure) -> account.close());
@@ -111,7 +106,7 @@ public final class Publisher implements AutoCloseable {
 
     private static long elements(List<PostedRecord> records) {
         return records.stream()
-                .mapToLong(posted -> 1 + posted.record().getHeadersCount())
+                .mapToLong(posted -> 1 + posted.record().headers().size())
                 .sum();
     }
 }

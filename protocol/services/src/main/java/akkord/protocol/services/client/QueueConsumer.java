@@ -19,6 +19,7 @@ import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.share.AckType;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -100,7 +101,7 @@ final class QueueConsumer {
 
     private QueueEvent taken(QueueEvent event) {
         if (event instanceof QueueEvent.Delivery delivery) {
-            account.clientTransferred(delivery.record().getSerializedSize());
+            account.clientTransferred(delivery.record().storedBytes());
             if (--held.element().deliveriesLeft == 0) account.release(held.remove().bytes);
             if (!held.isEmpty()) account.awaitClient();
         }
@@ -114,7 +115,10 @@ final class QueueConsumer {
                     && range.getPartition() == partition.partition()
                     && range.getTopic().equals(partition.topic()))
                 return new QueueEvent.Delivery(
-                        partition, record, range.getCount(), Duration.ofMillis(delivered.getLockTimeoutMs()));
+                        partition,
+                        RecordProtos.record(record),
+                        range.getCount(),
+                        Duration.ofMillis(delivered.getLockTimeoutMs()));
         throw new IllegalStateException("no delivery count for offset " + record.getOffset() + " of " + partition);
     }
 

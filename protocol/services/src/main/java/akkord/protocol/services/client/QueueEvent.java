@@ -1,7 +1,7 @@
 package akkord.protocol.services.client;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.share.AckType;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,11 +15,10 @@ public sealed interface QueueEvent {
      * @param count how often the record has been delivered, including this time
      * @param lockTimeout after this time the record is delivered again, unless it is acknowledged or its lock is renewed
      */
-    record Delivery(TopicPartition partition, FetchedRecord record, int count, Duration lockTimeout)
-            implements QueueEvent {
+    record Delivery(TopicPartition partition, LogRecord record, int count, Duration lockTimeout) implements QueueEvent {
 
         public Acknowledgement acknowledgement(AckType type) {
-            return new Acknowledgement(partition, record.getOffset(), record.getOffset(), type);
+            return new Acknowledgement(partition, record.offset(), record.offset(), type);
         }
     }
 

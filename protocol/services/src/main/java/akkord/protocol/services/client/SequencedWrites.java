@@ -1,7 +1,7 @@
 package akkord.protocol.services.client;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.grpc.v1.NewRecord;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -18,5 +18,5 @@ public interface SequencedWrites {
      * @param sequence 0 for the producer's first record in the partition; use the next only when this one is written
      * @return the offset, or -1 if the record was written long before and its offset is unknown
      */
-    CompletionStage<Long> append(TopicPartition partition, NewRecord record, long producerId, int sequence);
+    CompletionStage<Long> append(TopicPartition partition, LogRecord record, long producerId, int sequence);
 }

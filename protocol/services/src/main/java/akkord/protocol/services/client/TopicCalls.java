@@ -2,6 +2,7 @@ package akkord.protocol.services.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
@@ -10,7 +11,6 @@ import akkord.protocol.grpc.v1.Earliest;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Latest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.ListTopicsResponse;
@@ -22,6 +22,7 @@ import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.common.RecordProtos;
 import io.grpc.Status;
 import java.util.Collection;
 import java.util.HashMap;
@@ -89,13 +90,13 @@ public record TopicCalls(CallerServices services) {
     }
 
     /** The first batch from this offset on, or no records if there is none yet. */
-    public CompletionStage<List<FetchedRecord>> fetchAt(TopicPartition partition, long offset) {
+    public CompletionStage<List<LogRecord>> fetchAt(TopicPartition partition, long offset) {
         return fetch(FetchRequest.newBuilder().setMaxBytes(1).addPartitions(from(partition, at(offset))))
                 .thenApply(answers -> {
                     if (answers.isEmpty()) return List.of();
                     if (answers.get(0).hasError())
                         throw CallFailure.of(answers.get(0).getError());
-                    return answers.get(0).getRecordsList();
+                    return RecordProtos.records(answers.get(0));
                 });
     }
 

@@ -15,6 +15,7 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.services.common.RecordProtos;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -191,7 +192,7 @@ final class TopicTail {
 
     private TailEvent event(TopicPartition partition, FetchedRecord record) {
         position.move(partition.partition(), record.getOffset() + 1);
-        return new TailEvent.Fetched(position.toString(), partition, record);
+        return new TailEvent.Fetched(position.toString(), partition, RecordProtos.record(record));
     }
 
     /** Moves the position past markers, aborted records and the gaps of compaction. */

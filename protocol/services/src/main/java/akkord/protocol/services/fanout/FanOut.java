@@ -1,15 +1,16 @@
 package akkord.protocol.services.fanout;
 
 import akka.actor.Cancellable;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FetchRequest;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
 import akkord.protocol.services.fanout.core.Inbox;
@@ -114,7 +115,7 @@ public final class FanOut implements AutoCloseable {
     }
 
     /** Reads one record again. Completes with null if it was deleted, and fails if its leader does not respond. */
-    public CompletionStage<@Nullable FetchedRecord> read(TopicIdPartition partition, long offset) {
+    public CompletionStage<@Nullable LogRecord> read(TopicIdPartition partition, long offset) {
         String topic = context.metadata().image().topicNames().get(partition.topic());
         if (topic == null) return CompletableFuture.completedFuture(null);
         PartitionFetch wanted =
@@ -132,7 +133,7 @@ public final class FanOut implements AutoCloseable {
                     }
                     if (answer.getNextOffset() <= offset) throw Status.UNAVAILABLE.asRuntimeException();
                     return answer.getRecordsCount() > 0 && answer.getRecords(0).getOffset() == offset
-                            ? answer.getRecords(0)
+                            ? RecordProtos.record(answer.getRecords(0))
                             : null;
                 });
     }
@@ -200,7 +201,7 @@ public final class FanOut implements AutoCloseable {
     private void scanned(Scan scan, TopicPartition partition, PartitionRecords answer) {
         if (answer.hasError()) refused(scan, partition, CallFailure.of(answer.getError()));
         else if (answer.getNextOffset() <= scan.from()) retry(scan);
-        else endScan(rules -> rules.scanned(scan, answer.getRecordsList(), answer.getNextOffset()));
+        else endScan(rules -> rules.scanned(scan, RecordProtos.records(answer), answer.getNextOffset()));
     }
 
     private void refused(Scan scan, TopicPartition partition, CallFailure why) {
@@ -254,9 +255,9 @@ public final class FanOut implements AutoCloseable {
         }
 
         @Override
-        public void read(TopicIdPartition partition, List<FetchedRecord> records, long nextOffset) {
-            for (List<FetchedRecord> slice : Lists.partition(records, RECORDS_PER_LOCK)) {
-                long next = slice.get(slice.size() - 1).getOffset() + 1;
+        public void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset) {
+            for (List<LogRecord> slice : Lists.partition(records, RECORDS_PER_LOCK)) {
+                long next = slice.get(slice.size() - 1).offset() + 1;
                 run(rules -> rules.append(partition, slice, next));
             }
             run(rules -> rules.append(partition, List.of(), nextOffset));

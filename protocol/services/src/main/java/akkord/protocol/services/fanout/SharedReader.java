@@ -1,8 +1,8 @@
 package akkord.protocol.services.fanout;
 
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.grpc.v1.Fetch;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
@@ -95,7 +95,7 @@ public final class SharedReader {
      * @param naming gives a record's name from its topic's name and the record; null hides the record from all subscribers
      */
     public FanOut fanOut(
-            FilterSyntax syntax, BiFunction<String, FetchedRecord, @Nullable String> naming, Ordering ordering) {
+            FilterSyntax syntax, BiFunction<String, LogRecord, @Nullable String> naming, Ordering ordering) {
         return new FanOut(this, context, new Dispatcher(syntax, naming, ordering, held));
     }
 
@@ -132,8 +132,7 @@ public final class SharedReader {
     private FanOut acquire(Key key) {
         synchronized (byKey) {
             InUse used = byKey.computeIfAbsent(key, first -> {
-                FanOut fanOut =
-                        fanOut(key.syntax(), (topic, record) -> record.getKey().toStringUtf8(), Ordering.NONE);
+                FanOut fanOut = fanOut(key.syntax(), (topic, record) -> record.keyText(), Ordering.NONE);
                 fanOut.setTopics(Map.of(key.topic(), Map.of()));
                 return new InUse(fanOut);
             });

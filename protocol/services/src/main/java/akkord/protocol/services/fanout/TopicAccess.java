@@ -62,7 +62,7 @@ final class TopicAccess {
                 login.caller(),
                 login.clientId(),
                 QuotaKind.CONSUMER_BYTE_RATE,
-                record.record().getSerializedSize());
+                record.record().storedBytes());
         if (pauseNanos == 0) return;
         isThrottled = true;
         system.scheduler().scheduleOnce(Duration.ofNanos(pauseNanos), this::resume, system.executionContext());

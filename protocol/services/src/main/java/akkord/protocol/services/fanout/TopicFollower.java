@@ -4,17 +4,18 @@ import akka.actor.Cancellable;
 import akka.stream.KillSwitches;
 import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Source;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.client.TopicCalls.Bounds;
+import akkord.protocol.services.common.RecordProtos;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +41,7 @@ public final class TopicFollower implements AutoCloseable {
         void opened(TopicIdPartition partition, long offset);
 
         /** The records' keys and values are views of the fetch's buffer: copy those that are kept. */
-        void read(TopicIdPartition partition, List<FetchedRecord> records, long nextOffset);
+        void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset);
 
         void deleted(TopicId topic);
     }
@@ -242,13 +243,13 @@ public final class TopicFollower implements AutoCloseable {
             if (!own.equals(fetch)) return;
             for (PartitionRecords records : response.getPartitionsList()) {
                 if (records.hasError()) refused(known, CallFailure.of(records.getError()));
-                else advance(known, records.getPartition(), records.getRecordsList(), records.getNextOffset());
+                else advance(known, records.getPartition(), RecordProtos.records(records), records.getNextOffset());
             }
         }
         passBarriers();
     }
 
-    private void advance(TopicImage known, int number, List<FetchedRecord> records, long next) {
+    private void advance(TopicImage known, int number, List<LogRecord> records, long next) {
         offsets.put(number, next);
         for (Listener listener : listeners) listener.read(new TopicIdPartition(known.id(), number), records, next);
     }

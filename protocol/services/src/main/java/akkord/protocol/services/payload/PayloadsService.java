@@ -23,6 +23,7 @@ import akkord.protocol.schemas.ParsedSchema;
 import akkord.protocol.schemas.PayloadType;
 import akkord.protocol.schemas.wire.Envelope;
 import akkord.protocol.schemas.wire.SchemaId;
+import akkord.protocol.services.common.RecordProtos;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
@@ -148,7 +149,7 @@ public final class PayloadsService implements Payloads {
         }
 
         private DecodedRecord decode(FetchedRecord record) {
-            List<RecordHeader> headers = RecordPart.headers(record.getHeadersList());
+            List<RecordHeader> headers = RecordProtos.headers(record.getHeadersList());
             DecodedPayload key = record.hasKey() ? keys.decode(record.getKey(), headers) : null;
             DecodedPayload value = record.hasValue() ? values.decode(record.getValue(), headers) : null;
             DecodedRecord.Builder decoded = DecodedRecord.newBuilder();

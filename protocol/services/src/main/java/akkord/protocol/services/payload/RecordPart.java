@@ -1,7 +1,6 @@
 package akkord.protocol.services.payload;
 
 import akkord.protocol.codec.RecordHeader;
-import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.schemas.wire.Envelope;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -31,12 +30,5 @@ enum RecordPart {
         for (int i = 0; i < headers.size(); i++)
             if (headers.get(i).name().equals(header)) named = headers.get(i).value();
         return Envelope.of(bytes.asReadOnlyByteBuffer(), named == null ? null : named.asReadOnlyByteBuffer());
-    }
-
-    static List<RecordHeader> headers(List<Header> headers) {
-        if (headers.isEmpty()) return List.of();
-        return headers.stream()
-                .map(header -> new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null))
-                .toList();
     }
 }

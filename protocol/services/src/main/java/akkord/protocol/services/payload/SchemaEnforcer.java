@@ -3,12 +3,12 @@ package akkord.protocol.services.payload;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DecodingPermit;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.AppendResult.NotAppended;
 import akkord.protocol.partition.AppendResult.RecordFault;
@@ -49,7 +49,7 @@ public final class SchemaEnforcer implements BatchValidator {
     }
 
     /** Fails with a {@link RefusedException} unless all records pass. */
-    public CompletableFuture<Void> require(String topic, SchemaValidation validation, List<NewRecord> records) {
+    public CompletableFuture<Void> require(String topic, SchemaValidation validation, List<LogRecord> records) {
         Check check = new Check(topic, validation);
         return check.session.run(() -> check.request(records)).handle((fault, failure) -> {
             if (failure != null) throw new RefusedException(refusal(failure));
@@ -96,14 +96,11 @@ public final class SchemaEnforcer implements BatchValidator {
             values = new PartCheck(session, topic, RecordPart.VALUE, validation.values());
         }
 
-        Optional<RecordFault> request(List<NewRecord> records) {
+        Optional<RecordFault> request(List<LogRecord> records) {
             firstOfTurn = passed;
             while (passed < records.size()) {
-                NewRecord record = records.get(passed);
-                RecordFault fault = next(
-                        record.hasKey() ? record.getKey() : null,
-                        record.hasValue() ? record.getValue() : null,
-                        RecordPart.headers(record.getHeadersList()));
+                LogRecord record = records.get(passed);
+                RecordFault fault = next(record.key(), record.value(), record.headers());
                 if (fault != null) return Optional.of(fault);
             }
             return Optional.empty();

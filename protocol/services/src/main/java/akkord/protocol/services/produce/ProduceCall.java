@@ -3,13 +3,13 @@ package akkord.protocol.services.produce;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.BatchesPart;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.metadata.Feature;
@@ -24,6 +24,7 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.payload.PayloadContext;
 import akkord.protocol.services.payload.SchemaEnforcer;
@@ -32,6 +33,7 @@ import akkord.protocol.services.transaction.TransactionPosition;
 import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.services.transaction.WritingCall;
 import akkord.protocol.time.SteadyTime;
+import com.google.common.collect.Lists;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -173,7 +175,7 @@ public final class ProduceCall {
         return FeatureLevel.allKnow(metadata.image().nodes().values(), Feature.TRANSACTIONS);
     }
 
-    ToIntFunction<NewRecord> router(TopicImage topic) {
+    ToIntFunction<LogRecord> router(TopicImage topic) {
         return routers.of(topic);
     }
 
@@ -215,7 +217,7 @@ public final class ProduceCall {
         SchemaValidation validation = SchemaValidation.of(topic.config());
         if (validation == null) return CompletableFuture.completedFuture(topic);
         return new SchemaEnforcer(payloads.get())
-                .require(topic.name(), validation, request.getRecordsList())
+                .require(topic.name(), validation, Lists.transform(request.getRecordsList(), RecordProtos::record))
                 .thenApplyAsync(valid -> topic, answering);
     }
 
@@ -249,7 +251,7 @@ public final class ProduceCall {
             TopicImage topic, ProduceRequest request, Acks acks, WritingCall call, Appender appender) {
         TransactionPosition position =
                 request.hasTransaction() ? call.positions().next(request.getTransaction()) : null;
-        ToIntFunction<NewRecord> router = position == null ? routers.of(topic) : routers.of(topic, position);
+        ToIntFunction<LogRecord> router = position == null ? routers.of(topic) : routers.of(topic, position);
         ProducePlan plan = ProducePlan.of(request, router, configs.of(topic), System.currentTimeMillis());
         TransactionPosition behind = position == null ? null : position.number(topic, plan.batches());
         if (behind != null) call.positions().written(behind);

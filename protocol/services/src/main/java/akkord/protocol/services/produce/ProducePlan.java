@@ -2,6 +2,7 @@ package akkord.protocol.services.produce;
 
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.PlainBatchBuilder;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.TopicSettings;
@@ -11,6 +12,7 @@ import akkord.protocol.grpc.v1.Compression;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.services.common.RecordProtos;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,14 +39,15 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
      * @throws RefusedException a record is too large for the topic
      */
     static ProducePlan of(
-            ProduceRequest request, ToIntFunction<NewRecord> router, TopicSettings settings, long nowMillis) {
+            ProduceRequest request, ToIntFunction<LogRecord> router, TopicSettings settings, long nowMillis) {
         int[] partitionOf = new int[request.getRecordsCount()];
         long[] timestamps = new long[partitionOf.length];
         BatchCompression codec = codec(request.getCompression(), request.getCompressionValue(), settings);
         Map<Integer, Batches> byPartition = new LinkedHashMap<>();
         for (int i = 0; i < partitionOf.length; i++) {
             NewRecord record = request.getRecords(i);
-            partitionOf[i] = request.hasPartition() ? request.getPartition() : router.applyAsInt(record);
+            partitionOf[i] =
+                    request.hasPartition() ? request.getPartition() : router.applyAsInt(RecordProtos.record(record));
             timestamps[i] = record.hasTimestampMs() ? record.getTimestampMs() : nowMillis;
             byPartition
                     .computeIfAbsent(partitionOf[i], number -> new Batches(codec, settings.maxMessageBytes()))

@@ -1,10 +1,10 @@
 package akkord.protocol.services.produce;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.PartitionHash;
 import akkord.protocol.config.RoutingRule;
 import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.transaction.TransactionPosition;
 import java.util.Map;
@@ -28,7 +28,7 @@ public final class Routers {
         this.isLedHere = isLedHere;
     }
 
-    public ToIntFunction<NewRecord> of(TopicImage topic) {
+    public ToIntFunction<LogRecord> of(TopicImage topic) {
         RoutingSettings settings = RoutingSettings.of(topic.config());
         int partitions = topic.partitions().size();
         if (settings.equals(RoutingSettings.DEFAULT)) return byKey(partitions, nextKeyless(topic));
@@ -36,19 +36,20 @@ public final class Routers {
     }
 
     /** Depends only on the position, so that a retry at any node yields the same batches. */
-    ToIntFunction<NewRecord> of(TopicImage topic, TransactionPosition position) {
+    ToIntFunction<LogRecord> of(TopicImage topic, TransactionPosition position) {
         RoutingSettings settings = position.routing(topic);
         int partitions = position.partitions(topic);
         if (settings.equals(RoutingSettings.DEFAULT)) return byKey(partitions, position.keyless(topic));
         return byRule(settings, partitions, new AtomicInteger(position.turn(topic))::getAndIncrement);
     }
 
-    private static ToIntFunction<NewRecord> byKey(int partitions, int keyless) {
-        return record ->
-                record.hasKey() ? PartitionHash.partition(record.getKey().toByteArray(), partitions) : keyless;
+    private static ToIntFunction<LogRecord> byKey(int partitions, int keyless) {
+        return record -> record.key() != null
+                ? PartitionHash.partition(record.keyOrEmpty().toByteArray(), partitions)
+                : keyless;
     }
 
-    private ToIntFunction<NewRecord> byRule(RoutingSettings settings, int partitions, IntSupplier turn) {
+    private ToIntFunction<LogRecord> byRule(RoutingSettings settings, int partitions, IntSupplier turn) {
         if (rules.size() >= RULES_MAX) rules.clear();
         return rules.computeIfAbsent(settings, text -> new RuleRouter(RoutingRule.parse(text)))
                 .forRequest(partitions, turn);

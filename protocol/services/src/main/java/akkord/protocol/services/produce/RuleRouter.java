@@ -1,10 +1,10 @@
 package akkord.protocol.services.produce;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.PartitionHash;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.RoutingRule;
 import akkord.protocol.config.RoutingRule.Partitions;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
 import com.google.protobuf.ByteString;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -15,22 +15,25 @@ import org.jspecify.annotations.Nullable;
 final class RuleRouter {
 
     private final RoutingRule rule;
-    private final Function<NewRecord, @Nullable ByteString> valueOf;
+    private final Function<LogRecord, @Nullable ByteString> valueOf;
 
     RuleRouter(RoutingRule rule) {
         this.rule = rule;
         this.valueOf = switch (rule.source()) {
-            case KEY, ROUND_ROBIN -> record -> record.hasKey() ? record.getKey() : null;
-            case HEADER -> record -> lastHeader(record, rule.argument());
+            case KEY, ROUND_ROBIN -> LogRecord::key;
+            case HEADER -> {
+                ByteString name = ByteString.copyFromUtf8(rule.argument());
+                yield record -> lastHeader(record, name);
+            }
             case JSON -> {
                 JsonField field = new JsonField(rule.argument());
-                yield record -> field.in(record.getValue());
+                yield record -> field.in(record.valueOrEmpty());
             }
         };
     }
 
     /** @param turn a counter, which spreads the records that have nothing to hash */
-    ToIntFunction<NewRecord> forRequest(int partitions, IntSupplier turn) {
+    ToIntFunction<LogRecord> forRequest(int partitions, IntSupplier turn) {
         if (rule.source() == RoutingRule.Source.ROUND_ROBIN)
             return record -> Math.floorMod(turn.getAsInt(), partitions);
         Partitions all = new Partitions(0, partitions - 1);
@@ -38,7 +41,7 @@ final class RuleRouter {
         return record -> partition(record, all, keylessTurn);
     }
 
-    private int partition(NewRecord record, Partitions all, int keylessTurn) {
+    private int partition(LogRecord record, Partitions all, int keylessTurn) {
         ByteString value = valueOf.apply(record);
         Partitions listed = value == null ? null : rule.listed().get(value);
         if (listed != null) return byKey(record, listed, keylessTurn);
@@ -46,8 +49,8 @@ final class RuleRouter {
         return value == null ? byKey(record, others, keylessTurn) : byHash(value, others);
     }
 
-    private static int byKey(NewRecord record, Partitions among, int keylessTurn) {
-        if (record.hasKey()) return byHash(record.getKey(), among);
+    private static int byKey(LogRecord record, Partitions among, int keylessTurn) {
+        if (record.key() != null) return byHash(record.keyOrEmpty(), among);
         return among.first() + Math.floorMod(scramble(keylessTurn), among.count());
     }
 
@@ -60,10 +63,10 @@ final class RuleRouter {
         return among.first() + (among.count() == 1 ? 0 : PartitionHash.partition(value.toByteArray(), among.count()));
     }
 
-    private static @Nullable ByteString lastHeader(NewRecord record, String name) {
-        for (int i = record.getHeadersCount() - 1; i >= 0; i--) {
-            Header header = record.getHeaders(i);
-            if (header.getName().equals(name)) return header.hasValue() ? header.getValue() : null;
+    private static @Nullable ByteString lastHeader(LogRecord record, ByteString name) {
+        for (int i = record.headers().size() - 1; i >= 0; i--) {
+            RecordHeader header = record.headers().get(i);
+            if (header.name().equals(name)) return header.value();
         }
         return null;
     }

@@ -1,9 +1,10 @@
 package akkord.protocol.services.produce;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.services.client.SequencedWrites;
+import akkord.protocol.services.common.RecordProtos;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -16,12 +17,12 @@ public record SequencedProduce(ProduceCall produce) implements SequencedWrites {
     }
 
     @Override
-    public CompletionStage<Long> append(TopicPartition partition, NewRecord record, long producerId, int sequence) {
+    public CompletionStage<Long> append(TopicPartition partition, LogRecord record, long producerId, int sequence) {
         ProduceRequest request = ProduceRequest.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .setExistingTopic(true)
-                .addRecords(record)
+                .addRecords(RecordProtos.proto(record))
                 .build();
         return CompletableFuture.completedFuture(request)
                 .thenCompose(one -> produce.produce(one, producerId, sequence))

@@ -1,5 +1,6 @@
 package akkord.protocol.services.produce;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.grpc.v1.LocateTopicRequest;
@@ -8,6 +9,7 @@ import akkord.protocol.grpc.v1.TopicLayout;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.services.common.RecordProtos;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.grpc.Status;
@@ -83,8 +85,8 @@ final class TopicLayouts {
                         .setGrpcPort(node.grpcPort());
         }
         if (!records.isEmpty()) {
-            ToIntFunction<NewRecord> router = produce.router(topic);
-            for (NewRecord record : records) layout.addRecordPartitions(router.applyAsInt(record));
+            ToIntFunction<LogRecord> router = produce.router(topic);
+            for (NewRecord record : records) layout.addRecordPartitions(router.applyAsInt(RecordProtos.record(record)));
         }
         return layout.setTimeMs(System.currentTimeMillis()).build();
     }

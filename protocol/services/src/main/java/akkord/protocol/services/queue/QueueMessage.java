@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.queue.CopyId;
 import com.google.protobuf.ByteString;
@@ -41,17 +42,21 @@ public record QueueMessage(
         return new QueueMessage(null, body, List.of(headers));
     }
 
+    /** A record without a value has an empty body. */
+    public static QueueMessage of(LogRecord record) {
+        return new QueueMessage(record.key(), record.valueOrEmpty(), record.headers());
+    }
+
     public static long bodyBytes(List<QueueMessage> messages) {
         return messages.stream().mapToLong(message -> message.body().size()).sum();
     }
 
+    public LogRecord record() {
+        return new LogRecord(key, body, headers);
+    }
+
     /** The bytes of key, body and headers. */
     public long sizeInBytes() {
-        long bytes = body.size() + (key == null ? 0L : key.size());
-        for (RecordHeader header : headers) {
-            ByteString value = header.value();
-            bytes += header.name().size() + (value == null ? 0L : value.size());
-        }
-        return bytes;
+        return record().contentBytes();
     }
 }

@@ -3,13 +3,14 @@ package akkord.protocol.services.produce;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.PartitionHash;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.TopicId;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.MessageHeaders;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,9 +35,8 @@ class RoutersTest {
     void roundRobinIgnoresKeysAndContinuesAcrossRequests() {
         List<Integer> chosen = new ArrayList<>();
         for (int request = 0; request < 4; request++) {
-            ToIntFunction<NewRecord> router = router("round-robin", "");
-            for (int i = 0; i < 2; i++)
-                chosen.add(router.applyAsInt(keyed("same").build()));
+            ToIntFunction<LogRecord> router = router("round-robin", "");
+            for (int i = 0; i < 2; i++) chosen.add(router.applyAsInt(keyed("same")));
         }
         assertThat(chosen).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5, 6, 7);
     }
@@ -44,10 +44,10 @@ class RoutersTest {
     @Test
     void aHeaderIsHashedLikeAKeyAndTheLastOneOfItsNameCounts() {
         for (int i = 0; i < 20; i++) {
-            NewRecord.Builder record = keyed("key")
-                    .addHeaders(header("tenant", "first"))
-                    .addHeaders(header("tenant", "t" + i))
-                    .addHeaders(header("other", "x"));
+            LogRecord record = keyed("key")
+                    .withHeader(header("tenant", "first"))
+                    .withHeader(header("tenant", "t" + i))
+                    .withHeader(header("other", "x"));
             assertThat(route("header:tenant", "", record)).isEqualTo(hash("t" + i, PARTITIONS));
         }
     }
@@ -68,9 +68,9 @@ class RoutersTest {
         assertThat(route("key", list, keyed("urn:x"))).isEqualTo(4);
         assertThat(route("key", list, keyed("*"))).isEqualTo(5);
         for (int i = 0; i < 20; i++) {
-            assertThat(route("header:r", list, keyed("k" + i).addHeaders(header("r", "us"))))
+            assertThat(route("header:r", list, keyed("k" + i).withHeader(header("r", "us"))))
                     .isEqualTo(1 + hash("k" + i, 3));
-            assertThat(route("header:r", list, keyed("k").addHeaders(header("r", "v" + i))))
+            assertThat(route("header:r", list, keyed("k").withHeader(header("r", "v" + i))))
                     .isEqualTo(6 + hash("v" + i, 2));
         }
     }
@@ -79,8 +79,8 @@ class RoutersTest {
     void keylessRecordsOfAlternatingValuesUseTheirWholeRanges() {
         Set<Integer> used = new HashSet<>();
         for (int i = 0; i < 200; i++) {
-            Header region = header("r", i % 2 == 0 ? "eu" : "us");
-            used.add(route("header:r", "eu:0-1,us:2-5", NewRecord.newBuilder().addHeaders(region)));
+            RecordHeader region = header("r", i % 2 == 0 ? "eu" : "us");
+            used.add(route("header:r", "eu:0-1,us:2-5", new LogRecord(null, null, List.of(region))));
         }
         assertThat(used).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5);
     }
@@ -118,11 +118,11 @@ class RoutersTest {
                 .isZero();
     }
 
-    private int route(String by, String values, NewRecord.Builder record) {
-        return router(by, values).applyAsInt(record.build());
+    private int route(String by, String values, LogRecord record) {
+        return router(by, values).applyAsInt(record);
     }
 
-    private ToIntFunction<NewRecord> router(String by, String values) {
+    private ToIntFunction<LogRecord> router(String by, String values) {
         return routers.of(new TopicImage(
                 "orders",
                 ID,
@@ -135,18 +135,15 @@ class RoutersTest {
         return PartitionHash.partition(value.getBytes(UTF_8), partitions);
     }
 
-    private static NewRecord.Builder keyed(String key) {
-        return NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(key));
+    private static LogRecord keyed(String key) {
+        return new LogRecord(ByteString.copyFromUtf8(key), null, List.of());
     }
 
-    private static NewRecord.Builder valued(String value) {
-        return NewRecord.newBuilder().setValue(ByteString.copyFromUtf8(value));
+    private static LogRecord valued(String value) {
+        return new LogRecord(null, ByteString.copyFromUtf8(value), List.of());
     }
 
-    private static Header header(String name, String value) {
-        return Header.newBuilder()
-                .setName(name)
-                .setValue(ByteString.copyFromUtf8(value))
-                .build();
+    private static RecordHeader header(String name, String value) {
+        return MessageHeaders.of(name, value);
     }
 }

@@ -2,6 +2,7 @@ package akkord.protocol.door.mqtt.cluster;
 
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicIdPartition;
@@ -11,7 +12,6 @@ import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
 import akkord.protocol.door.mqtt.state.SessionLimit;
 import akkord.protocol.door.mqtt.state.StateKey;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
@@ -139,9 +139,9 @@ public final class Broker {
     }
 
     /** The topic of a removed route is read only for the messages that MQTT clients have published to it. */
-    private static @Nullable String mqttTopic(StateStore state, String topic, FetchedRecord record) {
+    private static @Nullable String mqttTopic(StateStore state, String topic, LogRecord record) {
         boolean isVisible = MessageRecords.isFromMqtt(record) || state.routes().isRouted(topic);
-        String name = isVisible ? MessageRecords.topic(topic, record.getKey()) : null;
+        String name = isVisible ? MessageRecords.topic(topic, record.keyOrEmpty()) : null;
         return name == null || TopicFilters.isReserved(name) ? null : name;
     }
 

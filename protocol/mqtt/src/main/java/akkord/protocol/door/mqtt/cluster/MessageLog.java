@@ -1,6 +1,7 @@
 package akkord.protocol.door.mqtt.cluster;
 
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.PartitionHash;
 import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.TopicPartition;
@@ -12,7 +13,6 @@ import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.door.mqtt.state.Generation;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.grpc.v1.MqttSlot;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.CallFailure;
@@ -96,8 +96,7 @@ public final class MessageLog {
         int bytesMax = configs.of(image).maxMessageBytes();
         // The weight counts characters, which take up to three bytes.
         if (3 * message.weight() + 3L * message.publisher().length() < bytesMax) return null;
-        long bytes =
-                (long) RecordBatch.HEADER_BYTES + MessageRecords.record(message).getSerializedSize();
+        long bytes = RecordBatch.HEADER_BYTES + MessageRecords.record(message).storedBytes();
         if (bytes <= bytesMax) return null;
         return new Reason(
                 ReasonCode.QUOTA_EXCEEDED,
@@ -113,7 +112,7 @@ public final class MessageLog {
             List<Predecessor> predecessors,
             Lane lane,
             Consumer<Outcome> done) {
-        NewRecord record = MessageRecords.record(message);
+        LogRecord record = MessageRecords.record(message);
         TopicImage stateTopic = message.retain() && retained.followsLog()
                 ? metadata.image().topics().get(MqttTopics.STATE)
                 : null;
@@ -127,7 +126,7 @@ public final class MessageLog {
             done.accept(refusal == null ? Outcome.WRITTEN : new Outcome.Refused(refusal));
             return;
         }
-        NewRecord record = MessageRecords.retainedRecord(message, sentAt);
+        LogRecord record = MessageRecords.retainedRecord(message, sentAt);
         writers.write(new TopicPartition(MqttTopics.RETAINED, 0), List.of(record), lane, done);
     }
 

@@ -1,11 +1,11 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.session.Outcome;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.PostedRecord;
@@ -36,7 +36,7 @@ final class PartitionWriter {
     static final Outcome STATE_UNREADABLE = new Outcome.Unknown("this node cannot read " + MqttTopics.STATE + " now");
 
     /** @param records stay together in one batch */
-    private record Pending(List<NewRecord> records, Lane lane, Consumer<Outcome> done) {}
+    private record Pending(List<LogRecord> records, Lane lane, Consumer<Outcome> done) {}
 
     private final Client node;
     private final TopicPartition partition;
@@ -78,7 +78,7 @@ final class PartitionWriter {
     }
 
     /** @param done runs on any thread */
-    void write(List<NewRecord> records, Lane lane, Consumer<Outcome> done) {
+    void write(List<LogRecord> records, Lane lane, Consumer<Outcome> done) {
         synchronized (this) {
             if (!lane.isBroken) {
                 waiting.add(new Pending(records, lane, done));
@@ -127,7 +127,7 @@ final class PartitionWriter {
         OptionalInt number = OptionalInt.of(partition.partition());
         List<PostedRecord> records = new ArrayList<>(batch.size());
         for (Pending each : batch)
-            for (NewRecord record : each.records()) records.add(new PostedRecord(number, record));
+            for (LogRecord record : each.records()) records.add(new PostedRecord(number, record));
         Publisher publisher = node.publisher();
         publisher
                 .publishReserved(partition.topic(), records)
@@ -146,8 +146,9 @@ final class PartitionWriter {
         while (!waiting.isEmpty() && bytes < batchBytesMax) {
             Pending next = waiting.remove();
             batch.add(next);
-            for (NewRecord record : next.records())
-                bytes += record.getValue().size() + ELEMENT_BYTES * (1L + record.getHeadersCount());
+            for (LogRecord record : next.records())
+                bytes += record.valueOrEmpty().size()
+                        + ELEMENT_BYTES * (1L + record.headers().size());
             if (suspects > 0) {
                 suspects--;
                 break;

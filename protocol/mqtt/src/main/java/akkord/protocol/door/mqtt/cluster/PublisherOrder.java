@@ -1,11 +1,10 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.services.fanout.core.Ordering;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
@@ -27,27 +26,25 @@ record PublisherOrder(Predicate<TopicIdPartition> isRead) implements Ordering {
 
     private static final ByteString NAME = ByteString.copyFromUtf8(MessageRecords.AFTER);
 
-    static NewRecord after(List<Predecessor> predecessors, NewRecord record) {
+    static LogRecord after(List<Predecessor> predecessors, LogRecord record) {
         if (predecessors.isEmpty()) return record;
         String text = predecessors.stream()
                 .map(each -> each.partition().topic() + ":" + each.partition().partition() + ":" + each.offset())
                 .collect(Collectors.joining(","));
-        return record.toBuilder()
-                .addHeaders(Header.newBuilder().setNameBytes(NAME).setValue(ByteString.copyFromUtf8(text)))
-                .build();
+        return record.withHeader(new RecordHeader(NAME, ByteString.copyFromUtf8(text)));
     }
 
     /** A malformed header names no predecessor. */
     @Override
-    public List<Predecessor> predecessors(FetchedRecord record) {
+    public List<Predecessor> predecessors(LogRecord record) {
         if (!MessageRecords.isFromMqtt(record)) return List.of();
-        Header last = record.getHeaders(record.getHeadersCount() - 1);
-        if (!last.getNameBytes().equals(NAME)) return List.of();
+        RecordHeader last = record.headers().get(record.headers().size() - 1);
+        if (!last.name().equals(NAME)) return List.of();
         List<Predecessor> all = new ArrayList<>();
         try {
             for (String each : Splitter.on(',')
                     .limit(PREDECESSORS_MAX)
-                    .split(last.getValue().toStringUtf8())) {
+                    .split(last.valueOrEmpty().toStringUtf8())) {
                 List<String> parts = Splitter.on(':').limit(3).splitToList(each);
                 if (parts.size() < 3) return List.of();
                 TopicIdPartition partition =

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
@@ -8,9 +9,7 @@ import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.RetainedTable;
 import akkord.protocol.door.mqtt.state.StateKey;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.MqttSharePosition;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.services.fanout.FanOut;
@@ -72,7 +71,7 @@ final class RetainedFeed {
         table = store.table();
     }
 
-    static @Nullable String name(String topic, FetchedRecord record) {
+    static @Nullable String name(String topic, LogRecord record) {
         return MessageRecords.isRetained(record) ? NAME : null;
     }
 
@@ -184,9 +183,9 @@ final class RetainedFeed {
     private CompletionStage<Void> save(int count) {
         List<CompletableFuture<Void>> writes = new ArrayList<>();
         for (long bytes = 0; writes.size() < count && bytes < context.settings().batchBytesMax(); ) {
-            NewRecord record = table.takeUnsaved();
+            LogRecord record = table.takeUnsaved();
             if (record == null) break;
-            bytes += record.getSerializedSize();
+            bytes += record.storedBytes();
             writes.add(write(record));
         }
         if (writes.isEmpty()) return CompletableFuture.completedFuture(null);
@@ -194,14 +193,14 @@ final class RetainedFeed {
                 .thenComposeAsync(written -> save(count - writes.size()), context.executor());
     }
 
-    private CompletableFuture<Void> write(NewRecord record) {
+    private CompletableFuture<Void> write(LogRecord record) {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
         context.writers().write(SAVED, List.of(record), new Lane(), done::complete);
         return done.thenAccept(outcome -> {
             if (outcome instanceof Outcome.Refused refused)
                 LOG.warn(
                         "the retained message of {} will be lost at a restart: {}",
-                        Reason.quoted(record.getKey().toStringUtf8()),
+                        Reason.quoted(record.keyText()),
                         refused.reason().text());
             if (!(outcome instanceof Outcome.Unknown unknown)) return;
             table.notSaved(record);

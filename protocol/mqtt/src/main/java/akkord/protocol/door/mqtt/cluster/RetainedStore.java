@@ -1,11 +1,11 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.state.RetainedLimit;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.door.mqtt.state.RetainedTable;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.services.fanout.SharedReader;
 import akkord.protocol.services.fanout.TopicFollower;
 import java.util.List;
@@ -64,9 +64,9 @@ public final class RetainedStore implements TopicFollower.Listener {
     public void opened(TopicIdPartition partition, long offset) {}
 
     @Override
-    public void read(TopicIdPartition partition, List<FetchedRecord> records, long nextOffset) {
+    public void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset) {
         long nowMillis = System.currentTimeMillis();
-        for (FetchedRecord record : records) table.readSaved(record, nowMillis);
+        for (LogRecord record : records) table.readSaved(record, nowMillis);
         endOffset = nextOffset;
     }
 

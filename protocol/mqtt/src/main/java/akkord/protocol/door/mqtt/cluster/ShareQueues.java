@@ -6,7 +6,6 @@ import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
-import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.services.fanout.core.SharedRecord;
@@ -33,24 +32,19 @@ public final class ShareQueues {
     }
 
     public static Message message(QueueMessage queued) {
-        List<Header> headers = new ArrayList<>();
-        for (RecordHeader header : queued.headers())
-            headers.add(Header.newBuilder()
-                    .setName(header.name().toStringUtf8())
-                    .setValue(Objects.requireNonNullElse(header.value(), ByteString.EMPTY))
-                    .build());
+
         String topic = MessageRecords.topic("mqtt", Objects.requireNonNullElse(queued.key(), ByteString.EMPTY));
-        return MessageRecords.message(topic, queued.body(), headers);
+        return MessageRecords.message(topic, queued.body(), queued.headers());
     }
 
     static QueueMessage queued(SharedRecord shared) {
         List<RecordHeader> headers = new ArrayList<>();
-        for (Header header : shared.record().getHeadersList())
-            headers.add(new RecordHeader(header.getNameBytes(), header.getValue()));
+        for (RecordHeader header : shared.record().headers())
+            headers.add(new RecordHeader(header.name(), header.valueOrEmpty()));
         // The queue would refuse the whole message for a malformed header of its own.
         if (MessageHeaders.problem(headers).isPresent())
             headers.removeIf(header -> MessageHeaders.problem(List.of(header)).isPresent());
         return new QueueMessage(
-                ByteString.copyFromUtf8(shared.name()), shared.record().getValue(), headers);
+                ByteString.copyFromUtf8(shared.name()), shared.record().valueOrEmpty(), headers);
     }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
@@ -12,12 +13,10 @@ import akkord.protocol.door.mqtt.state.Routes;
 import akkord.protocol.door.mqtt.state.SessionTable;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.MqttRule;
 import akkord.protocol.grpc.v1.MqttSharePosition;
 import akkord.protocol.grpc.v1.MqttStoredRoute;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.services.fanout.SharedReader;
 import akkord.protocol.services.fanout.TopicFollower;
 import com.google.protobuf.ByteString;
@@ -95,13 +94,9 @@ public final class StateStore {
 
     /** @param done runs on any thread */
     public void write(List<StateChange> changes, Consumer<Outcome> done) {
-        List<NewRecord> records = new ArrayList<>(changes.size());
-        for (StateChange change : changes) {
-            NewRecord.Builder record = NewRecord.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(change.key().text()));
-            if (change.value() != null) record.setValue(change.value());
-            records.add(record.build());
-        }
+        List<LogRecord> records = new ArrayList<>(changes.size());
+        for (StateChange change : changes)
+            records.add(new LogRecord(ByteString.copyFromUtf8(change.key().text()), change.value(), List.of()));
         writers.write(PARTITION, records, new Lane(), done);
     }
 
@@ -189,23 +184,17 @@ public final class StateStore {
         }
 
         @Override
-        public void read(TopicIdPartition partition, List<FetchedRecord> records, long nextOffset) {
+        public void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset) {
             if (partition.partition() != PARTITION.partition()) return;
             if (isLoaded) sessions.loaded();
-            for (FetchedRecord record : records) {
-                sessions.reached(record.getOffset());
+            for (LogRecord record : records) {
+                sessions.reached(record.offset());
                 try {
-                    StateKey key =
-                            StateKey.parse(record.getKey().toStringUtf8()).orElse(null);
-                    ByteString value = record.hasValue()
-                            ? ByteString.copyFrom(record.getValue().asReadOnlyByteBuffer())
-                            : null;
-                    if (key != null) apply(record.getOffset(), new StateChange(key, value));
+                    StateKey key = StateKey.parse(record.keyText()).orElse(null);
+                    ByteString value = record.detached().value();
+                    if (key != null) apply(record.offset(), new StateChange(key, value));
                 } catch (InvalidProtocolBufferException | IllegalArgumentException foreign) {
-                    LOG.warn(
-                            "skipping offset {} of {}, which no node has written",
-                            record.getOffset(),
-                            MqttTopics.STATE);
+                    LOG.warn("skipping offset {} of {}, which no node has written", record.offset(), MqttTopics.STATE);
                 }
             }
             publish();

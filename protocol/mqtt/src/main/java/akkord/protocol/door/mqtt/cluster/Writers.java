@@ -1,10 +1,10 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.session.Outcome;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.services.client.Client;
 import java.util.List;
@@ -39,7 +39,7 @@ final class Writers {
     }
 
     /** Never creates a topic: one that is made on first use would have the wrong settings. */
-    void write(TopicPartition partition, List<NewRecord> records, Lane lane, Consumer<Outcome> done) {
+    void write(TopicPartition partition, List<LogRecord> records, Lane lane, Consumer<Outcome> done) {
         String topic = partition.topic();
         if (metadata.image().topics().containsKey(topic))
             byPartition

@@ -154,9 +154,9 @@ final class ClientSubscribing implements Subscribing {
                             if (failure != null) loop.after(retryMillis(), () -> read(partition, offset, done));
                             else if (record == null || storedIn == null) done.accept(null);
                             else {
-                                String topic = MessageRecords.topic(storedIn, record.getKey());
+                                String topic = MessageRecords.topic(storedIn, record.keyOrEmpty());
                                 Message message =
-                                        MessageRecords.message(topic, record.getValue(), record.getHeadersList());
+                                        MessageRecords.message(topic, record.valueOrEmpty(), record.headers());
                                 done.accept(mayReceive(message, storedIn) ? message : null);
                             }
                         },

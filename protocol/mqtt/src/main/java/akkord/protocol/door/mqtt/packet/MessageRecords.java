@@ -2,10 +2,9 @@ package akkord.protocol.door.mqtt.packet;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.door.mqtt.packet.Message.UserProperty;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.queue.MessageHeaders;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
@@ -57,53 +56,46 @@ public final class MessageRecords {
     private static final ByteString RETAIN_NAME = copyFromUtf8(RETAIN);
     private static final ByteString QOS_NAME = copyFromUtf8(QOS);
     private static final ByteString CLIENT_ID_NAME = copyFromUtf8(CLIENT_ID);
-    private static final List<Header> QOS_HEADERS =
+    private static final List<RecordHeader> QOS_HEADERS =
             List.of(header(QOS, copyFromUtf8("0")), header(QOS, ONE), header(QOS, copyFromUtf8("2")));
 
     private MessageRecords() {}
 
-    public static NewRecord record(Message message) {
-        NewRecord.Builder record = NewRecord.newBuilder()
-                .setKey(copyFromUtf8(message.topic()))
-                .setValue(message.payload())
-                .addHeaders(QOS_HEADERS.get(message.qos()))
-                .addHeaders(
-                        Header.newBuilder().setNameBytes(CLIENT_ID_NAME).setValue(copyFromUtf8(message.publisher())));
-        if (message.retain()) record.addHeaders(header(RETAIN, ONE));
+    public static LogRecord record(Message message) {
+        List<RecordHeader> headers = new ArrayList<>(3);
+        headers.add(QOS_HEADERS.get(message.qos()));
+        headers.add(new RecordHeader(CLIENT_ID_NAME, copyFromUtf8(message.publisher())));
+        if (message.retain()) headers.add(header(RETAIN, ONE));
         Message.Properties own = message.properties();
-        if (own.isText()) record.addHeaders(header(PAYLOAD_FORMAT, ONE));
+        if (own.isText()) headers.add(header(PAYLOAD_FORMAT, ONE));
         if (own.expiresAtMillis() != 0)
-            record.addHeaders(header(MessageHeaders.EXPIRES_AT, copyFromUtf8(Long.toString(own.expiresAtMillis()))));
+            headers.add(header(MessageHeaders.EXPIRES_AT, copyFromUtf8(Long.toString(own.expiresAtMillis()))));
         if (own.contentType() != null)
-            record.addHeaders(header(MessageHeaders.CONTENT_TYPE, copyFromUtf8(own.contentType())));
+            headers.add(header(MessageHeaders.CONTENT_TYPE, copyFromUtf8(own.contentType())));
         if (own.responseTopic() != null)
-            record.addHeaders(header(MessageHeaders.REPLY_TO, copyFromUtf8(own.responseTopic())));
-        if (own.correlationData() != null)
-            record.addHeaders(header(MessageHeaders.CORRELATION_ID, own.correlationData()));
+            headers.add(header(MessageHeaders.REPLY_TO, copyFromUtf8(own.responseTopic())));
+        if (own.correlationData() != null) headers.add(header(MessageHeaders.CORRELATION_ID, own.correlationData()));
         for (UserProperty each : own.user()) {
             boolean isReserved = each.name().startsWith(OWN_PREFIX) || COMMON.contains(each.name());
-            record.addHeaders(header(isReserved ? ESCAPE + each.name() : each.name(), copyFromUtf8(each.value())));
+            headers.add(header(isReserved ? ESCAPE + each.name() : each.name(), copyFromUtf8(each.value())));
         }
-        return record.build();
+        return new LogRecord(copyFromUtf8(message.topic()), message.payload(), headers);
     }
 
     /** The record for the topic of retained messages. It has no value if it removes the topic's message. */
-    public static NewRecord retainedRecord(Message message, OptionalLong sentAt) {
-        if (message.payload().isEmpty())
-            return NewRecord.newBuilder().setKey(copyFromUtf8(message.topic())).build();
+    public static LogRecord retainedRecord(Message message, OptionalLong sentAt) {
+        if (message.payload().isEmpty()) return new LogRecord(copyFromUtf8(message.topic()), null, List.of());
         if (sentAt.isEmpty()) return record(message);
-        return record(message).toBuilder()
-                .addHeaders(header(SENT_AT, copyFromUtf8(Long.toString(sentAt.getAsLong()))))
-                .build();
+        return withHeader(record(message), SENT_AT, Long.toString(sentAt.getAsLong()));
     }
 
     /** The offset that dates a record of the topic of retained messages. After a restore, the header may be above the record's own. */
-    public static long sentAt(FetchedRecord retained) {
-        for (Header header : retained.getHeadersList()) {
-            Long sentAt = header.getName().equals(SENT_AT)
-                    ? Longs.tryParse(header.getValue().toStringUtf8())
+    public static long sentAt(LogRecord retained) {
+        for (RecordHeader header : retained.headers()) {
+            Long sentAt = header.nameText().equals(SENT_AT)
+                    ? Longs.tryParse(header.valueOrEmpty().toStringUtf8())
                     : null;
-            if (sentAt != null) return Math.min(sentAt, retained.getOffset());
+            if (sentAt != null) return Math.min(sentAt, retained.offset());
         }
         return UNDATED;
     }
@@ -114,33 +106,34 @@ public final class MessageRecords {
         return key != null && TopicFilters.isName(key) ? key : storedIn;
     }
 
-    public static boolean isFromMqtt(FetchedRecord record) {
-        return record.getHeadersCount() > 0
-                && record.getHeaders(0).getNameBytes().equals(QOS_NAME);
+    public static boolean isFromMqtt(LogRecord record) {
+        return record.headers().size() > 0 && record.headers().get(0).name().equals(QOS_NAME);
     }
 
     /** Whether an MQTT client has published the record with the retain flag. */
-    public static boolean isRetained(FetchedRecord record) {
+    public static boolean isRetained(LogRecord record) {
         return isFromMqtt(record)
-                && record.getHeadersCount() > 2
-                && record.getHeaders(2).getNameBytes().equals(RETAIN_NAME)
-                && record.getHeaders(2).getValue().equals(ONE);
+                && record.headers().size() > 2
+                && record.headers().get(2).name().equals(RETAIN_NAME)
+                && record.headers().get(2).valueOrEmpty().equals(ONE);
     }
 
-    public static NewRecord withHeader(NewRecord record, String name, String value) {
-        return record.toBuilder().addHeaders(header(name, copyFromUtf8(value))).build();
+    public static LogRecord withHeader(LogRecord record, String name, String value) {
+        return record.withHeader(MessageHeaders.of(name, value));
     }
 
     /** The parts of a header's value, which has colons between them. Empty if the record lacks the header. */
-    public static List<String> headerParts(FetchedRecord record, String name) {
-        for (Header header : record.getHeadersList())
-            if (header.getName().equals(name))
-                return Splitter.on(':').limit(4).splitToList(header.getValue().toStringUtf8());
+    public static List<String> headerParts(LogRecord record, String name) {
+        for (RecordHeader header : record.headers())
+            if (header.nameText().equals(name))
+                return Splitter.on(':')
+                        .limit(4)
+                        .splitToList(header.valueOrEmpty().toStringUtf8());
         return List.of();
     }
 
     /** A record from another door has QoS 2, so the subscription decides. Headers that MQTT cannot carry are left out. */
-    public static Message message(String topic, ByteString payload, List<Header> headers) {
+    public static Message message(String topic, ByteString payload, List<RecordHeader> headers) {
         int qos = 2;
         boolean retain = false;
         boolean isText = false;
@@ -150,11 +143,11 @@ public final class MessageRecords {
         String responseTopic = null;
         ByteString correlationData = null;
         List<UserProperty> user = new ArrayList<>(0);
-        for (Header header : headers) {
-            String name = header.getName();
-            if (name.equals(MessageHeaders.CORRELATION_ID) && header.getValue().size() <= TopicFilters.BYTES_MAX)
-                correlationData = header.getValue();
-            String value = text(header.getValue());
+        for (RecordHeader header : headers) {
+            String name = header.nameText();
+            if (name.equals(MessageHeaders.CORRELATION_ID)
+                    && header.valueOrEmpty().size() <= TopicFilters.BYTES_MAX) correlationData = header.valueOrEmpty();
+            String value = text(header.valueOrEmpty());
             if (value == null) continue;
             switch (name) {
                 case QOS -> qos = value.equals("0") ? 0 : value.equals("1") ? 1 : 2;
@@ -187,7 +180,7 @@ public final class MessageRecords {
         return text.indexOf('\0') < 0 ? text : null;
     }
 
-    private static Header header(String name, ByteString value) {
-        return Header.newBuilder().setName(name).setValue(value).build();
+    private static RecordHeader header(String name, ByteString value) {
+        return new RecordHeader(copyFromUtf8(name), value);
     }
 }

@@ -17,6 +17,7 @@ import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.grpc.v1.MqttSession;
 import akkord.protocol.grpc.v1.MqttWill;
+import akkord.protocol.services.common.RecordProtos;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -274,7 +275,8 @@ public final class Session {
         ClientPacket.Will will = own.connect.will();
         if (will != null)
             online.setWill(MqttWill.newBuilder()
-                    .setMessage(MessageRecords.record(will.message().withPublisher(parts.clientId())))
+                    .setMessage(RecordProtos.proto(
+                            MessageRecords.record(will.message().withPublisher(parts.clientId()))))
                     .setDelaySeconds((int) will.delaySeconds())
                     .setExpirySeconds((int) will.expirySeconds()));
         presence = online.build();

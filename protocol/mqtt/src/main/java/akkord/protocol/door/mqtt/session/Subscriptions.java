@@ -413,7 +413,7 @@ final class Subscriptions {
 
     private static Message message(SharedRecord shared) {
         return MessageRecords.message(
-                shared.name(), shared.record().getValue(), shared.record().getHeadersList());
+                shared.name(), shared.record().valueOrEmpty(), shared.record().headers());
     }
 
     private static boolean isBelow(SharedRecord record, Map<TopicIdPartition, Long> offsets) {

@@ -1,8 +1,7 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.NewRecord;
 import com.google.common.primitives.Longs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record Generation(long stateTopic, long number) {
 
     /** Null if the record has no valid header. */
-    public static @Nullable Generation of(FetchedRecord record) {
+    public static @Nullable Generation of(LogRecord record) {
         List<String> parts = MessageRecords.headerParts(record, MessageRecords.GENERATION);
         if (parts.size() != 2) return null;
         Long stateTopic = Longs.tryParse(parts.get(0));
@@ -24,7 +23,7 @@ public record Generation(long stateTopic, long number) {
         return stateTopic == null || number == null ? null : new Generation(stateTopic, number);
     }
 
-    public NewRecord addTo(NewRecord record) {
+    public LogRecord addTo(LogRecord record) {
         return MessageRecords.withHeader(record, MessageRecords.GENERATION, stateTopic + ":" + number);
     }
 

@@ -1,10 +1,9 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.NewRecord;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record Origin(TopicIdPartition partition, long offset) {
 
     /** Null if the record of the topic of retained messages has no valid header. */
-    static @Nullable Origin of(FetchedRecord saved) {
+    static @Nullable Origin of(LogRecord saved) {
         List<String> parts = MessageRecords.headerParts(saved, MessageRecords.ORIGIN);
         if (parts.size() != 3) return null;
         try {
@@ -25,7 +24,7 @@ public record Origin(TopicIdPartition partition, long offset) {
         }
     }
 
-    NewRecord addTo(NewRecord record) {
+    LogRecord addTo(LogRecord record) {
         return MessageRecords.withHeader(
                 record, MessageRecords.ORIGIN, partition.topic() + ":" + partition.partition() + ":" + offset);
     }

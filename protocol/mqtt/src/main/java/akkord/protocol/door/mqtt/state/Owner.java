@@ -1,12 +1,13 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.door.mqtt.packet.ClientPacket;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.grpc.v1.MqttPresence.Phase;
 import akkord.protocol.grpc.v1.MqttWill;
-import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.services.common.RecordProtos;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,9 +58,8 @@ public record Owner(
 
     public Message will(long nowMillis) {
         MqttWill will = presence.getWill();
-        NewRecord record = will.getMessage();
-        Message message =
-                MessageRecords.message(record.getKey().toStringUtf8(), record.getValue(), record.getHeadersList());
+        LogRecord record = RecordProtos.record(will.getMessage());
+        Message message = MessageRecords.message(record.keyText(), record.valueOrEmpty(), record.headers());
         long expirySeconds = Integer.toUnsignedLong(will.getExpirySeconds());
         return expirySeconds == 0 ? message : message.expiringAt(nowMillis + 1000 * expirySeconds);
     }

@@ -1,12 +1,10 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,7 +52,7 @@ public final class RetainedTable {
     }
 
     /** A record of the topic of retained messages. A node that was frozen may have saved an old value late, which is saved anew. */
-    public synchronized void readSaved(FetchedRecord record, long nowMillis) {
+    public synchronized void readSaved(LogRecord record, long nowMillis) {
         Origin origin = Origin.of(record);
         RetainedMessage saved =
                 new RetainedMessage(copy(record), MessageRecords.sentAt(record), origin, Generation.of(record));
@@ -75,8 +73,8 @@ public final class RetainedTable {
     }
 
     /** A record of a routed topic that has the retain flag. After a start, records come again that are saved already. */
-    public synchronized void readLogged(TopicIdPartition partition, FetchedRecord record, long nowMillis) {
-        Origin origin = new Origin(partition, record.getOffset());
+    public synchronized void readLogged(TopicIdPartition partition, LogRecord record, long nowMillis) {
+        Origin origin = new Origin(partition, record.offset());
         RetainedMessage logged =
                 new RetainedMessage(copy(record), MessageRecords.UNDATED, origin, Generation.of(record));
         RetainedMessage current = messages.get(logged.message().topic());
@@ -102,13 +100,12 @@ public final class RetainedTable {
     }
 
     /** The record that saves the topic that has waited longest; null if none waits. If its write fails, call {@link #notSaved}. */
-    public synchronized @Nullable NewRecord takeUnsaved() {
+    public synchronized @Nullable LogRecord takeUnsaved() {
         if (unsaved.isEmpty()) return null;
         String topic = unsaved.keySet().iterator().next();
         Origin origin = unsaved.remove(topic);
         RetainedMessage current = messages.get(topic);
-        NewRecord record =
-                NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(topic)).build();
+        LogRecord record = new LogRecord(ByteString.copyFromUtf8(topic), null, List.of());
         if (current != null) {
             origin = current.origin();
             record = MessageRecords.record(current.message());
@@ -117,8 +114,8 @@ public final class RetainedTable {
         return origin == null ? record : origin.addTo(record);
     }
 
-    public synchronized void notSaved(NewRecord record) {
-        unsaved.putIfAbsent(record.getKey().toStringUtf8(), null);
+    public synchronized void notSaved(LogRecord record) {
+        unsaved.putIfAbsent(record.keyText(), null);
     }
 
     /** Another node has saved all changes below the position. */
@@ -137,17 +134,9 @@ public final class RetainedTable {
         return isKept;
     }
 
-    /** A fetched record's bytes are views that would keep the whole buffer of the fetch alive. */
-    private static Message copy(FetchedRecord record) {
-        List<Header> headers = record.getHeadersList().stream()
-                .map(header ->
-                        header.toBuilder().setValue(copy(header.getValue())).build())
-                .toList();
+    private static Message copy(LogRecord read) {
+        LogRecord own = read.detached();
         return MessageRecords.message(
-                MessageRecords.topic(TopicName.MQTT_RETAINED, record.getKey()), copy(record.getValue()), headers);
-    }
-
-    private static ByteString copy(ByteString view) {
-        return ByteString.copyFrom(view.asReadOnlyByteBuffer());
+                MessageRecords.topic(TopicName.MQTT_RETAINED, own.keyOrEmpty()), own.valueOrEmpty(), own.headers());
     }
 }

@@ -3,14 +3,13 @@ package akkord.protocol.door.mqtt.cluster;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.queue.MessageHeaders;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -34,28 +33,20 @@ class RetainedStoreTest {
     void aResentMessageKeepsTheOffsetOfItsFirstAttemptAndShowsNoHeaderForIt() {
         RetainedStore store = new RetainedStore(1 << 20, () -> 1);
         Message message = new Message("a", copyFromUtf8("payload"), 2, true, Message.Properties.NONE, "lamp");
-        NewRecord resent = MessageRecords.retainedRecord(message, OptionalLong.of(3));
+        LogRecord resent = MessageRecords.retainedRecord(message, OptionalLong.of(3));
 
-        store.read(
-                new TopicIdPartition(TopicId.ZERO, 0),
-                List.of(FetchedRecord.newBuilder()
-                        .setOffset(8)
-                        .setKey(resent.getKey())
-                        .setValue(resent.getValue())
-                        .addAllHeaders(resent.getHeadersList())
-                        .build()),
-                9);
+        store.read(new TopicIdPartition(TopicId.ZERO, 0), List.of(resent.at(8, 0)), 9);
 
         assertThat(store.messages().get("a")).isEqualTo(new RetainedMessage(message, 3));
         assertThat(store.endOffset()).isEqualTo(9);
     }
 
-    private static FetchedRecord record(String topic, long expiresAtMillis) {
-        return FetchedRecord.newBuilder()
-                .setKey(copyFromUtf8(topic))
-                .setValue(copyFromUtf8("payload"))
-                .addHeaders(
-                        Header.newBuilder().setName("akkord-expires-at").setValue(copyFromUtf8("" + expiresAtMillis)))
-                .build();
+    private static LogRecord record(String topic, long expiresAtMillis) {
+        return new LogRecord(
+                0,
+                0,
+                copyFromUtf8(topic),
+                copyFromUtf8("payload"),
+                List.of(MessageHeaders.of("akkord-expires-at", "" + expiresAtMillis)));
     }
 }

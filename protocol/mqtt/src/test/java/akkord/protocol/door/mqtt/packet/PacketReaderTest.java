@@ -109,7 +109,7 @@ class PacketReaderTest {
 
         var record = MessageRecords.record(message);
 
-        assertThat(MessageRecords.message("a/b", record.getValue(), record.getHeadersList()))
+        assertThat(MessageRecords.message("a/b", record.valueOrEmpty(), record.headers()))
                 .isEqualTo(message);
     }
 

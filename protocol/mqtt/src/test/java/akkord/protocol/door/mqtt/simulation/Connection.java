@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.simulation;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.ClientPacket;
 import akkord.protocol.door.mqtt.packet.Message;
@@ -23,7 +24,6 @@ import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.MqttInFlight;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.MqttSession;
@@ -392,9 +392,8 @@ final class Connection implements ClientLink, StateLog, Publishing {
 
         @Override
         public void read(TopicIdPartition partition, long offset, Consumer<@Nullable Message> done) {
-            FetchedRecord record = node.log(partition).get((int) offset);
-            run(() -> done.accept(MessageRecords.message(
-                    record.getKey().toStringUtf8(), record.getValue(), record.getHeadersList())));
+            LogRecord record = node.log(partition).get((int) offset);
+            run(() -> done.accept(MessageRecords.message(record.keyText(), record.valueOrEmpty(), record.headers())));
         }
 
         @Override

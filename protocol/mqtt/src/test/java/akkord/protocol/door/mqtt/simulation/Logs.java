@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.simulation;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
@@ -9,9 +10,7 @@ import akkord.protocol.door.mqtt.state.Origin;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.MqttSlot;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.services.fanout.core.Ordering;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ final class Logs {
             List.of(new TopicIdPartition(new TopicId(1, 1), 0), new TopicIdPartition(new TopicId(1, 1), 1));
 
     final NavigableMap<Long, StateChange> state = new TreeMap<>();
-    final List<List<FetchedRecord>> messages = List.of(new ArrayList<>(), new ArrayList<>());
+    final List<List<LogRecord>> messages = List.of(new ArrayList<>(), new ArrayList<>());
     final List<RetainedMessage> retained = new ArrayList<>();
     private final Map<Long, Integer> nextSequences = new HashMap<>();
     private final Map<String, Map<Integer, Long>> lastOffsets = new HashMap<>();
@@ -71,9 +70,9 @@ final class Logs {
     Ordering ordering() {
         return new Ordering() {
             @Override
-            public List<Predecessor> predecessors(FetchedRecord record) {
+            public List<Predecessor> predecessors(LogRecord record) {
                 return predecessors.getOrDefault(
-                        new Origin(PARTITIONS.get((int) record.getTimestampMs()), record.getOffset()), List.of());
+                        new Origin(PARTITIONS.get((int) record.timestampMillis()), record.offset()), List.of());
             }
 
             @Override
@@ -91,8 +90,8 @@ final class Logs {
     void append(Message message, @Nullable Generation generation) {
         boolean isByTopic = message.retain() && !isLevelFour && world.fault != Fault.PARTITIONS_RETAINED_BY_CLIENT;
         int partition = partitionOf(isByTopic ? message.topic() : message.publisher());
-        List<FetchedRecord> log = messages.get(partition);
-        NewRecord record = MessageRecords.record(message);
+        List<LogRecord> log = messages.get(partition);
+        LogRecord record = MessageRecords.record(message);
         if (generation != null && message.retain() && !isLevelFour && world.fault != Fault.OMITS_GENERATIONS)
             record = generation.addTo(record);
         // A node orders the records of one connection across partitions. Here those of one client are ordered.
@@ -105,13 +104,7 @@ final class Logs {
         earlier.put(partition, (long) log.size());
         all.add(message);
         world.trace("append", log.size(), message.payload().toStringUtf8());
-        log.add(FetchedRecord.newBuilder()
-                .setOffset(log.size())
-                .setTimestampMs(partition)
-                .setKey(record.getKey())
-                .setValue(record.getValue())
-                .addAllHeaders(record.getHeadersList())
-                .build());
+        log.add(record.at(log.size(), partition));
         onAppend.run();
     }
 

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.simulation;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
@@ -15,7 +16,6 @@ import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.door.mqtt.state.RetainedTable;
 import akkord.protocol.door.mqtt.state.SessionTable;
 import akkord.protocol.door.mqtt.state.StateChange;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.FilterSyntax;
@@ -81,7 +81,7 @@ final class Node implements Nodes {
         reaper = new Reaper(this, connections::containsKey, CLAIM_TIMEOUT_MILLIS);
         dispatcher = new Dispatcher(
                 FilterSyntax.MQTT,
-                (topic, record) -> record.getKey().toStringUtf8(),
+                (topic, record) -> record.keyText(),
                 cluster.logs.ordering(),
                 new HeldBytes(8000, 2000));
         dispatcher.useIndex(new NameIndex(FilterSyntax.MQTT, 1 << 20));
@@ -184,7 +184,7 @@ final class Node implements Nodes {
         if (cluster.logs.isLevelFour) return;
         for (TopicIdPartition partition : Logs.PARTITIONS)
             while (appliedOffsets[partition.partition()] < log(partition).size()) {
-                FetchedRecord record = log(partition).get(appliedOffsets[partition.partition()]++);
+                LogRecord record = log(partition).get(appliedOffsets[partition.partition()]++);
                 if (MessageRecords.isRetained(record)) retainedTable.readLogged(partition, record, world.nowMillis);
             }
     }
@@ -192,14 +192,14 @@ final class Node implements Nodes {
     void readMessages() {
         if (!cluster.logs.isLevelFour) readRetained();
         for (TopicIdPartition partition : Logs.PARTITIONS) {
-            List<FetchedRecord> log = log(partition);
+            List<LogRecord> log = log(partition);
             int head = Objects.requireNonNull(dispatcher.heads().get(partition)).intValue();
             dispatcher.append(partition, log.subList(head, log.size()), log.size());
         }
         dispatch();
     }
 
-    List<FetchedRecord> log(TopicIdPartition partition) {
+    List<LogRecord> log(TopicIdPartition partition) {
         return cluster.logs.messages.get(partition.partition());
     }
 
@@ -207,7 +207,7 @@ final class Node implements Nodes {
         dispatcher.takeReady().forEach(Runnable::run);
         for (Dispatcher.Scan scan : dispatcher.takeScans(2))
             post(() -> {
-                List<FetchedRecord> log = log(scan.partition());
+                List<LogRecord> log = log(scan.partition());
                 int next = Math.min(log.size(), (int) scan.from() + 1 + world.random.nextInt(8));
                 dispatcher.scanned(scan, log.subList((int) scan.from(), next), next);
             });

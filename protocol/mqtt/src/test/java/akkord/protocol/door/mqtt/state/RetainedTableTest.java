@@ -2,12 +2,11 @@ package akkord.protocol.door.mqtt.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.NewRecord;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Objects;
@@ -37,9 +36,9 @@ class RetainedTableTest {
     void aValueThatIsSavedLateIsIgnoredByRunningAndStartingNodesAndSavedAnew(String newer) {
         table.followLog();
         table.readLogged(PARTITION, logged(0, "old", new Generation(1, 1)), 0);
-        FetchedRecord late = saved(table);
+        LogRecord late = saved(table);
         table.readLogged(PARTITION, logged(1, newer, new Generation(1, 1)), 0);
-        FetchedRecord current = saved(table);
+        LogRecord current = saved(table);
 
         RetainedMessages loaded = new RetainedMessages();
         RetainedTable starting = table(loaded);
@@ -47,7 +46,7 @@ class RetainedTableTest {
             each.readSaved(current, 0);
             assertThat(each.unsavedCount()).isZero();
             each.readSaved(late, 0);
-            assertThat(saved(each).getValue().toStringUtf8()).isEqualTo(newer);
+            assertThat(saved(each).valueOrEmpty().toStringUtf8()).isEqualTo(newer);
         }
         assertThat(List.of(value(messages), value(loaded))).containsOnly(newer);
     }
@@ -61,22 +60,17 @@ class RetainedTableTest {
         return retained == null ? "" : retained.message().payload().toStringUtf8();
     }
 
-    private static FetchedRecord logged(long offset, String payload, Generation generation) {
+    private static LogRecord logged(long offset, String payload, Generation generation) {
         Message message =
                 new Message("door", ByteString.copyFromUtf8(payload), 1, true, Message.Properties.NONE, "sensor");
         return fetched(offset, generation.addTo(MessageRecords.record(message)));
     }
 
-    private static FetchedRecord saved(RetainedTable table) {
+    private static LogRecord saved(RetainedTable table) {
         return fetched(0, Objects.requireNonNull(table.takeUnsaved()));
     }
 
-    private static FetchedRecord fetched(long offset, NewRecord record) {
-        return FetchedRecord.newBuilder()
-                .setOffset(offset)
-                .setKey(record.getKey())
-                .setValue(record.getValue())
-                .addAllHeaders(record.getHeadersList())
-                .build();
+    private static LogRecord fetched(long offset, LogRecord record) {
+        return record.at(offset, 0);
     }
 }

@@ -2,11 +2,8 @@ package akkord.protocol.services.queue.proto;
 
 import static akkord.protocol.queue.QueueOptions.NONE;
 
-import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.QueueKind;
 import akkord.protocol.grpc.v1.QueueSettings;
 import akkord.protocol.grpc.v1.QueueStatistics;
@@ -17,11 +14,11 @@ import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.QueueOptions.Kind;
 import akkord.protocol.queue.QueueOptions.Overflow;
 import akkord.protocol.queue.RetryPause;
+import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueDescription;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.QueueMessage;
-import java.util.List;
 
 /** Converts between the types of the queue API and their protobuf messages, in both directions. */
 public final class QueueProtos {
@@ -140,24 +137,23 @@ public final class QueueProtos {
 
     /** A message that is being published, and has no id yet. */
     public static QueuedMessage queued(QueueMessage message) {
-        return QueuedMessage.newBuilder().setRecord(record(message)).build();
+        return QueuedMessage.newBuilder()
+                .setRecord(RecordProtos.proto(message.record()))
+                .build();
     }
 
     public static QueuedMessage queued(QueueDelivery delivery) {
         return QueuedMessage.newBuilder()
                 .setId(delivery.id())
-                .setRecord(record(delivery.message()).setTimestampMs(delivery.timestampMillis()))
+                .setRecord(
+                        RecordProtos.proto(delivery.message().record().at(delivery.id(), delivery.timestampMillis())))
                 .setRedelivered(delivery.redelivered())
                 .setFailures(delivery.failures())
                 .build();
     }
 
     public static QueueMessage message(QueuedMessage queued) {
-        NewRecord record = queued.getRecord();
-        List<RecordHeader> headers = record.getHeadersList().stream()
-                .map(header -> new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null))
-                .toList();
-        return new QueueMessage(record.hasKey() ? record.getKey() : null, record.getValue(), headers);
+        return QueueMessage.of(RecordProtos.record(queued.getRecord()));
     }
 
     public static QueueDelivery delivery(QueuedMessage queued) {
@@ -167,16 +163,5 @@ public final class QueueProtos {
                 queued.getRedelivered(),
                 queued.getFailures(),
                 message(queued));
-    }
-
-    private static NewRecord.Builder record(QueueMessage message) {
-        NewRecord.Builder record = NewRecord.newBuilder().setValue(message.body());
-        if (message.key() != null) record.setKey(message.key());
-        for (RecordHeader header : message.headers()) {
-            Header.Builder copy = Header.newBuilder().setName(header.name().toStringUtf8());
-            if (header.value() != null) copy.setValue(header.value());
-            record.addHeaders(copy);
-        }
-        return record;
     }
 }

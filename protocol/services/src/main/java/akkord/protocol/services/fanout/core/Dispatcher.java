@@ -1,8 +1,8 @@
 package akkord.protocol.services.fanout.core;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.services.fanout.core.Inbox.Registration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +57,7 @@ public final class Dispatcher {
     }
 
     private final FilterSyntax syntax;
-    private final BiFunction<String, FetchedRecord, @Nullable String> naming;
+    private final BiFunction<String, LogRecord, @Nullable String> naming;
     private final HeldBytes held;
     private final Ordering ordering;
     private final Merger merger;
@@ -79,7 +79,7 @@ public final class Dispatcher {
     /** @param naming gives a record's name from its topic's name and the record; null hides the record from all subscribers */
     public Dispatcher(
             FilterSyntax syntax,
-            BiFunction<String, FetchedRecord, @Nullable String> naming,
+            BiFunction<String, LogRecord, @Nullable String> naming,
             Ordering ordering,
             HeldBytes held) {
         this.syntax = syntax;
@@ -205,7 +205,7 @@ public final class Dispatcher {
     }
 
     /** The records from the partition's head to below {@code next}, which becomes the head. */
-    public void append(TopicIdPartition id, List<FetchedRecord> records, long next) {
+    public void append(TopicIdPartition id, List<LogRecord> records, long next) {
         Partition partition = partitions.get(id);
         if (partition == null) return;
         makeRoom();
@@ -214,21 +214,20 @@ public final class Dispatcher {
         hasMoved = true;
         if (index != null && next < from) index.remove(id);
         if (index != null || !filters.isEmpty())
-            for (FetchedRecord record : records) {
+            for (LogRecord record : records) {
                 String name = naming.apply(partition.topic, record);
                 if (name == null) continue;
-                if (index != null) index.add(id, record.getOffset(), name);
+                if (index != null) index.add(id, record.offset(), name);
                 Offer offer = new Offer(partition.topic, id, name, record);
                 filters.match(name, registration -> {
                     Inbox inbox = registration.inbox();
-                    if (inbox.offset(id) == null && !deliver(offer, registration))
-                        inbox.setOffset(id, record.getOffset());
+                    if (inbox.offset(id) == null && !deliver(offer, registration)) inbox.setOffset(id, record.offset());
                 });
             }
         if (from <= next) serve(partition, from, records, next);
     }
 
-    public void scanned(Scan scan, List<FetchedRecord> records, long next) {
+    public void scanned(Scan scan, List<LogRecord> records, long next) {
         Partition partition = endScan(scan);
         if (partition == null) return;
         makeRoom();
@@ -309,7 +308,7 @@ public final class Dispatcher {
     }
 
     /** Hands a range of the log to the inboxes that wait inside it. */
-    private void serve(Partition partition, long from, List<FetchedRecord> records, long next) {
+    private void serve(Partition partition, long from, List<LogRecord> records, long next) {
         if (partition.waiting.isEmpty()) return;
         List<Inbox> served = takeWaiting(partition.waiting.subMap(from, true, next, true));
         FilterTrie<Registration> theirs = new FilterTrie<>(syntax);
@@ -317,16 +316,16 @@ public final class Dispatcher {
             for (Registration each : inbox.registrations.values()) theirs.add(each.filter(), each);
         Map<Inbox, Long> fullAt = new LinkedHashMap<>();
         if (!theirs.isEmpty())
-            for (FetchedRecord record : records) {
-                if (record.getOffset() >= next) break;
+            for (LogRecord record : records) {
+                if (record.offset() >= next) break;
                 String name = naming.apply(partition.topic, record);
                 if (name == null) continue;
                 Offer offer = new Offer(partition.topic, partition.id, name, record);
                 theirs.match(name, registration -> {
                     Inbox inbox = registration.inbox();
-                    boolean isDue = record.getOffset() >= Objects.requireNonNull(inbox.offset(partition.id))
+                    boolean isDue = record.offset() >= Objects.requireNonNull(inbox.offset(partition.id))
                             && !fullAt.containsKey(inbox);
-                    if (isDue && !deliver(offer, registration)) fullAt.put(inbox, record.getOffset());
+                    if (isDue && !deliver(offer, registration)) fullAt.put(inbox, record.offset());
                 });
             }
         for (Inbox inbox : served) place(inbox, partition, fullAt.getOrDefault(inbox, next));

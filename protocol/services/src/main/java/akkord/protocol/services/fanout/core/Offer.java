@@ -1,8 +1,7 @@
 package akkord.protocol.services.fanout.core;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicIdPartition;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
 /** One record on its way to the inboxes. It is copied at the first delivery. */
@@ -11,10 +10,10 @@ final class Offer {
     final TopicIdPartition partition;
     private final String topic;
     private final String name;
-    private final FetchedRecord record;
+    private final LogRecord record;
     private @Nullable SharedRecord shared;
 
-    Offer(String topic, TopicIdPartition partition, String name, FetchedRecord record) {
+    Offer(String topic, TopicIdPartition partition, String name, LogRecord record) {
         this.topic = topic;
         this.partition = partition;
         this.name = name;
@@ -28,16 +27,7 @@ final class Offer {
 
     SharedRecord share(Ordering ordering) {
         if (shared == null)
-            shared = new SharedRecord(topic, partition, name, copy(record), ordering.predecessors(record));
+            shared = new SharedRecord(topic, partition, name, record.detached(), ordering.predecessors(record));
         return shared;
-    }
-
-    /** A fetched record's key and value are views that would keep the whole buffer of the fetch alive. */
-    private static FetchedRecord copy(FetchedRecord record) {
-        try {
-            return FetchedRecord.parseFrom(record.toByteArray());
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException("protobuf reads what it writes", impossible);
-        }
     }
 }

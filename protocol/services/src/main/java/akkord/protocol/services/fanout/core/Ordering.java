@@ -1,7 +1,7 @@
 package akkord.protocol.services.fanout.core;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicIdPartition;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import java.util.List;
 
 /** A door's order of records across partitions. Called under the dispatcher's lock, so it must not block. */
@@ -9,7 +9,7 @@ public interface Ordering {
 
     Ordering NONE = new Ordering() {
         @Override
-        public List<Predecessor> predecessors(FetchedRecord record) {
+        public List<Predecessor> predecessors(LogRecord record) {
             return List.of();
         }
 
@@ -22,7 +22,7 @@ public interface Ordering {
     /** A subscriber gets its records of the partition up to and including the offset first. */
     record Predecessor(TopicIdPartition partition, long offset) {}
 
-    List<Predecessor> predecessors(FetchedRecord record);
+    List<Predecessor> predecessors(LogRecord record);
 
     /** Whether records should wait for a partition that the dispatcher does not have yet. */
     boolean willBeRead(TopicIdPartition partition);

@@ -1,7 +1,7 @@
 package akkord.protocol.services.fanout.core;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicIdPartition;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.util.List;
 import java.util.function.Function;
@@ -10,13 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** A record that all its subscribers on this node share. Its public methods may be called by any thread. */
 public final class SharedRecord {
 
-    /** The objects of a record or of a header. */
-    private static final int OBJECTS_BYTES = 200;
+    private static final long PREDECESSOR_BYTES = 200;
 
     private final String topic;
     private final TopicIdPartition partition;
     private final String name;
-    private final FetchedRecord record;
+    private final LogRecord record;
     private volatile @Nullable Object decoded;
 
     /** The number of inboxes that hold the record. */
@@ -25,11 +24,7 @@ public final class SharedRecord {
     final List<Predecessor> predecessors;
 
     SharedRecord(
-            String topic,
-            TopicIdPartition partition,
-            String name,
-            FetchedRecord record,
-            List<Predecessor> predecessors) {
+            String topic, TopicIdPartition partition, String name, LogRecord record, List<Predecessor> predecessors) {
         this.topic = topic;
         this.partition = partition;
         this.name = name;
@@ -50,12 +45,12 @@ public final class SharedRecord {
         return name;
     }
 
-    public FetchedRecord record() {
+    public LogRecord record() {
         return record;
     }
 
     public long offset() {
-        return record.getOffset();
+        return record.offset();
     }
 
     /** Keeps the door's immutable form of the record, so that it is not decoded again for each subscriber. */
@@ -68,8 +63,6 @@ public final class SharedRecord {
     }
 
     long weight() {
-        return record.getSerializedSize()
-                + name.length()
-                + OBJECTS_BYTES * (1L + record.getHeadersCount() + predecessors.size());
+        return record.heapBytes() + name.length() + PREDECESSOR_BYTES * predecessors.size();
     }
 }

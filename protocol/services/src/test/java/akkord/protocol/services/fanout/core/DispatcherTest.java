@@ -2,9 +2,9 @@ package akkord.protocol.services.fanout.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ class DispatcherTest {
     private static final List<String> KEYS = List.of("a", "a.b", "b", "a.b.c");
     private static final List<String> FILTERS = List.of("#", "a.*", "#.b.#", "b");
 
-    private final List<FetchedRecord> log = new ArrayList<>();
+    private final List<LogRecord> log = new ArrayList<>();
     private HeldBytes held = new HeldBytes(3000, 1500);
     private Dispatcher dispatcher = dispatcher();
     private int scans;
@@ -80,9 +80,8 @@ class DispatcherTest {
                 assertThat(reader.offsets)
                         .as("seed %d", seed)
                         .isEqualTo(log.subList(reader.from, log.size()).stream()
-                                .filter(record -> FilterSyntax.AMQP.matches(
-                                        reader.filter, record.getKey().toStringUtf8()))
-                                .map(FetchedRecord::getOffset)
+                                .filter(record -> FilterSyntax.AMQP.matches(reader.filter, record.keyText()))
+                                .map(LogRecord::offset)
                                 .toList());
             assertThat(held.get()).isZero();
         }
@@ -142,18 +141,19 @@ class DispatcherTest {
     }
 
     private Dispatcher dispatcher() {
-        Dispatcher fresh = new Dispatcher(
-                FilterSyntax.AMQP, (topic, record) -> record.getKey().toStringUtf8(), Ordering.NONE, held);
+        Dispatcher fresh = new Dispatcher(FilterSyntax.AMQP, (topic, record) -> record.keyText(), Ordering.NONE, held);
         fresh.addPartition("t", PARTITION, 0, 0);
         return fresh;
     }
 
     private void append(int count) {
-        List<FetchedRecord> records = LongStream.range(log.size(), (long) log.size() + count)
-                .mapToObj(offset -> FetchedRecord.newBuilder()
-                        .setOffset(offset)
-                        .setKey(ByteString.copyFromUtf8(KEYS.get((int) (offset * offset / 3 % KEYS.size()))))
-                        .build())
+        List<LogRecord> records = LongStream.range(log.size(), (long) log.size() + count)
+                .mapToObj(offset -> new LogRecord(
+                        offset,
+                        0,
+                        ByteString.copyFromUtf8(KEYS.get((int) (offset * offset / 3 % KEYS.size()))),
+                        null,
+                        List.of()))
                 .toList();
         log.addAll(records);
         dispatcher.append(PARTITION, records, log.size());

@@ -2,9 +2,9 @@ package akkord.protocol.services.fanout.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -21,15 +21,15 @@ class MergerTest {
 
     /** Three logs and one subscriber of the key "wanted". A record's value is its number among all records. */
     private static final class World implements Ordering {
-        final List<List<FetchedRecord>> logs = IntStream.range(0, PARTITIONS)
-                .<List<FetchedRecord>>mapToObj(log -> new ArrayList<>())
+        final List<List<LogRecord>> logs = IntStream.range(0, PARTITIONS)
+                .<List<LogRecord>>mapToObj(log -> new ArrayList<>())
                 .toList();
         final List<List<Predecessor>> predecessors = new ArrayList<>();
         final List<Integer> wanted = new ArrayList<>();
         final List<Integer> received = new ArrayList<>();
         final HeldBytes held = new HeldBytes(12_000, 3000);
-        final Dispatcher dispatcher = new Dispatcher(
-                FilterSyntax.MQTT, (topic, record) -> record.getKey().toStringUtf8(), this, held);
+        final Dispatcher dispatcher =
+                new Dispatcher(FilterSyntax.MQTT, (topic, record) -> record.keyText(), this, held);
         boolean isReady = true;
         Inbox inbox;
 
@@ -39,7 +39,7 @@ class MergerTest {
         }
 
         @Override
-        public List<Predecessor> predecessors(FetchedRecord record) {
+        public List<Predecessor> predecessors(LogRecord record) {
             return predecessors.get(number(record));
         }
 
@@ -61,16 +61,17 @@ class MergerTest {
         void write(int log, String key, List<Predecessor> after) {
             if (key.equals("wanted")) wanted.add(predecessors.size());
             logs.get(log)
-                    .add(FetchedRecord.newBuilder()
-                            .setOffset(logs.get(log).size())
-                            .setKey(ByteString.copyFromUtf8(key))
-                            .setValue(ByteString.copyFromUtf8("" + predecessors.size()))
-                            .build());
+                    .add(new LogRecord(
+                            logs.get(log).size(),
+                            0,
+                            ByteString.copyFromUtf8(key),
+                            ByteString.copyFromUtf8("" + predecessors.size()),
+                            List.of()));
             predecessors.add(after);
         }
 
         void read(int log) {
-            List<FetchedRecord> all = logs.get(log);
+            List<LogRecord> all = logs.get(log);
             dispatcher.append(
                     id(log), all.subList(dispatcher.heads().get(id(log)).intValue(), all.size()), all.size());
         }
@@ -78,7 +79,7 @@ class MergerTest {
         boolean scan() {
             List<Scan> scans = dispatcher.takeScans(1);
             for (Scan scan : scans) {
-                List<FetchedRecord> all = logs.get(scan.partition().partition());
+                List<LogRecord> all = logs.get(scan.partition().partition());
                 int next = Math.min(all.size(), (int) scan.from() + 10);
                 dispatcher.scanned(scan, all.subList((int) scan.from(), next), next);
             }
@@ -171,7 +172,7 @@ class MergerTest {
         return new TopicIdPartition(new TopicId(1, 1), partition);
     }
 
-    private static int number(FetchedRecord record) {
-        return Integer.parseInt(record.getValue().toStringUtf8());
+    private static int number(LogRecord record) {
+        return Integer.parseInt(record.valueOrEmpty().toStringUtf8());
     }
 }

@@ -2,9 +2,9 @@ package akkord.protocol.services.fanout.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +19,7 @@ class NameIndexTest {
     private static final int FETCHED = 1000;
 
     private final Dispatcher dispatcher = new Dispatcher(
-            FilterSyntax.MQTT,
-            (topic, record) -> record.getKey().toStringUtf8(),
-            Ordering.NONE,
-            new HeldBytes(1 << 20, 1 << 20));
+            FilterSyntax.MQTT, (topic, record) -> record.keyText(), Ordering.NONE, new HeldBytes(1 << 20, 1 << 20));
     private int scannedRecords;
 
     @Test
@@ -62,13 +59,15 @@ class NameIndexTest {
         return offsets;
     }
 
-    private static List<FetchedRecord> records(int from) {
+    private static List<LogRecord> records(int from) {
         return IntStream.range(from, from + FETCHED)
-                .mapToObj(offset -> FetchedRecord.newBuilder()
-                        .setOffset(offset)
-                        .setKey(ByteString.copyFromUtf8(
-                                offset == COMMAND ? "devices/7/command" : "devices/" + offset + "/temp"))
-                        .build())
+                .mapToObj(offset -> new LogRecord(
+                        offset,
+                        0,
+                        ByteString.copyFromUtf8(
+                                offset == COMMAND ? "devices/7/command" : "devices/" + offset + "/temp"),
+                        null,
+                        List.of()))
                 .toList();
     }
 }

@@ -3,8 +3,6 @@ package akkord.protocol.door.stomp.destination;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.StompException;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.QueueOptions;
@@ -14,7 +12,6 @@ import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.queue.QueueMessage;
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -61,14 +58,10 @@ public final class Sender {
         if (destination instanceof Destination.Queue queue) return queues.send(queue, frame, message);
         if (destination instanceof Destination.InExchange to)
             return host.call(opened -> opened.publish(to.exchange(), message));
-        NewRecord.Builder record = NewRecord.newBuilder().setValue(frame.body());
-        if (key != null) record.setKey(key);
-        for (RecordHeader header : headers)
-            record.addHeaders(
-                    Header.newBuilder().setNameBytes(header.name()).setValue(Objects.requireNonNull(header.value())));
+
         OptionalInt partition = destination instanceof Destination.Log ? partition(frame) : OptionalInt.empty();
         CompletionStage<Void> written =
-                topics.send((Destination.InTopic) destination, partition, record.build(), frame.heapBytes());
+                topics.send((Destination.InTopic) destination, partition, message.record(), frame.heapBytes());
         return destination instanceof Destination.Routed routed
                 ? written.thenCombine(toBindings(routed, message), (stored, copies) -> stored)
                 : written;

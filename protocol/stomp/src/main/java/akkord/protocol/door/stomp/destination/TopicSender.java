@@ -2,8 +2,8 @@ package akkord.protocol.door.stomp.destination;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.RoutingSettings;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
@@ -81,7 +81,7 @@ final class TopicSender {
         return ready;
     }
 
-    CompletionStage<Void> send(Destination.InTopic to, OptionalInt partition, NewRecord record, long heapBytes) {
+    CompletionStage<Void> send(Destination.InTopic to, OptionalInt partition, LogRecord record, long heapBytes) {
         if (open != null && !open.takes(to, heapBytes)) flush();
         Batch batch = open == null ? new Batch(to) : open;
         open = batch;

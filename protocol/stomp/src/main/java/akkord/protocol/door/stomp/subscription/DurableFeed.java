@@ -127,15 +127,15 @@ final class DurableFeed implements Feed {
 
     private void onDelivered(QueueEvent.Delivery delivery, Listener listener) {
         Position position =
-                new Position(delivery.partition().partition(), delivery.record().getOffset());
-        if (!keys.matchesAny(delivery.record().getKey().toStringUtf8())) {
+                new Position(delivery.partition().partition(), delivery.record().offset());
+        if (!keys.matchesAny(delivery.record().keyText())) {
             settle(List.of(position), Outcome.ACK);
             return;
         }
-        memory.add(delivery.record().getSerializedSize());
+        memory.add(delivery.record().storedBytes());
         held.add(position);
         waiting.add(delivery);
-        waitingBytes += delivery.record().getSerializedSize();
+        waitingBytes += delivery.record().storedBytes();
         if (waitingBytes > WAITING_BYTES_MAX) hasRoom = new CompletableFuture<>();
         long period = Math.max(1, delivery.lockTimeout().toMillis() / 3);
         if (renewal == null)
@@ -148,8 +148,8 @@ final class DurableFeed implements Feed {
     public @Nullable Message poll() {
         QueueEvent.Delivery next = waiting.poll();
         if (next == null) return null;
-        memory.release(next.record().getSerializedSize());
-        waitingBytes -= next.record().getSerializedSize();
+        memory.release(next.record().storedBytes());
+        waitingBytes -= next.record().storedBytes();
         if (waitingBytes <= WAITING_BYTES_MAX) hasRoom.complete(null);
         return Message.of(destination, next.partition().partition(), next.record(), next.count() > 1, next.count() - 1);
     }

@@ -1,9 +1,9 @@
 package akkord.protocol.door.stomp.subscription;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.door.stomp.destination.Destination;
 import akkord.protocol.door.stomp.destination.HeaderMapping;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +24,8 @@ record Message(
         List<RecordHeader> headers,
         ByteString body) {
 
-    static Message of(
-            Destination.InTopic from, int partition, FetchedRecord record, boolean redelivered, int failures) {
-        ByteString key = record.hasKey() ? record.getKey() : null;
+    static Message of(Destination.InTopic from, int partition, LogRecord record, boolean redelivered, int failures) {
+        ByteString key = record.key();
         String destination = from instanceof Destination.Routed routed ? routed.prefix() : "/log/" + from.topic();
         if (from instanceof Destination.Routed && key != null && HeaderMapping.isText(key)) {
             destination += key.toStringUtf8();
@@ -34,14 +33,12 @@ record Message(
         }
         return new Message(
                 destination,
-                new Position(partition, record.getOffset()),
-                record.getTimestampMs(),
+                new Position(partition, record.offset()),
+                record.timestampMillis(),
                 redelivered,
                 failures,
                 key,
-                record.getHeadersList().stream()
-                        .map(header -> new RecordHeader(header.getNameBytes(), header.getValue()))
-                        .toList(),
-                record.getValue());
+                record.headers(),
+                record.valueOrEmpty());
     }
 }

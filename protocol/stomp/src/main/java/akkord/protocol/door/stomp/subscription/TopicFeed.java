@@ -2,9 +2,9 @@ package akkord.protocol.door.stomp.subscription;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.stomp.destination.Destination;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
@@ -34,7 +34,7 @@ final class TopicFeed implements Feed {
     private @Nullable Listener listener;
     private @Nullable Subscriber subscriber;
     /** The record at the head of {@link #requeued}, once it has been read. */
-    private @Nullable FetchedRecord reread;
+    private @Nullable LogRecord reread;
 
     private boolean isRereading;
     private boolean isClosed;
@@ -82,13 +82,13 @@ final class TopicFeed implements Feed {
     }
 
     private @Nullable Message pollRequeued() {
-        FetchedRecord record = reread;
+        LogRecord record = reread;
         if (record == null) {
             if (!isRereading) reread(requeued.element());
             return null;
         }
         reread = null;
-        context.memory().release(record.getSerializedSize());
+        context.memory().release(record.storedBytes());
         return Message.of(destination, requeued.remove().partition(), record, true, 0);
     }
 
@@ -100,17 +100,16 @@ final class TopicFeed implements Feed {
     }
 
     /** A record that retention or compaction has removed is skipped. */
-    private void onReread(Position position, @Nullable List<FetchedRecord> records, @Nullable Throwable failure) {
+    private void onReread(Position position, @Nullable List<LogRecord> records, @Nullable Throwable failure) {
         isRereading = false;
         if (isClosed || listener == null) return;
         if (failure != null && CallFailure.of(failure).code() != Status.Code.OUT_OF_RANGE) {
             listener.onFailed(failure);
             return;
         }
-        if (records != null)
-            for (FetchedRecord record : records) if (record.getOffset() == position.offset()) reread = record;
+        if (records != null) for (LogRecord record : records) if (record.offset() == position.offset()) reread = record;
         if (reread == null) requeued.remove();
-        else context.memory().add(reread.getSerializedSize());
+        else context.memory().add(reread.storedBytes());
         listener.onAvailable();
     }
 
@@ -124,7 +123,7 @@ final class TopicFeed implements Feed {
     public CompletionStage<?> close() {
         isClosed = true;
         if (subscriber != null) subscriber.close();
-        if (reread != null) context.memory().release(reread.getSerializedSize());
+        if (reread != null) context.memory().release(reread.storedBytes());
         return completedFuture(null);
     }
 }

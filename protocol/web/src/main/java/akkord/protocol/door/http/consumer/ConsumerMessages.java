@@ -6,14 +6,15 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Schema;
 import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.format.RestV2;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.GroupOffset;
+import akkord.protocol.services.common.RecordProtos;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Doubles;
@@ -178,8 +179,8 @@ final class ConsumerMessages {
     }
 
     static HttpResponse records(Handout handout, RecordFormat format, boolean withDetails) {
-        Source<ByteString, ?> body = Source.unfold(handout, same -> handout.nextPiece(
-                                (partition, record) -> json(partition, record, format, withDetails))
+        Source<ByteString, ?> body = Source.unfold(handout, same -> handout.nextPiece((partition, record) ->
+                                json(partition, RecordProtos.record(record), format, withDetails))
                         .map(piece -> Pair.create(handout, piece)))
                 .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> handout.drop()));
         return HttpResponse.create()
@@ -187,7 +188,7 @@ final class ConsumerMessages {
     }
 
     private static ByteString json(
-            TopicPartition partition, FetchedRecord record, RecordFormat format, boolean withDetails) {
+            TopicPartition partition, LogRecord record, RecordFormat format, boolean withDetails) {
         return ByteString.fromArrayUnsafe(Json.write(out -> {
             out.writeStartObject();
             format.writeFields(out, partition, record);

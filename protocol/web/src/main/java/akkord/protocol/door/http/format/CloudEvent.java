@@ -1,12 +1,12 @@
 package akkord.protocol.door.http.format;
 
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Schema;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.queue.MessageHeaders;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -14,6 +14,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -69,25 +70,27 @@ public record CloudEvent(
      * Parses a record as an event in either mode. Any other record becomes the data of an event of the type {@code
      * akkord.record}.
      */
-    public static CloudEvent of(TopicPartition partition, FetchedRecord record) {
+    public static CloudEvent of(TopicPartition partition, LogRecord record) {
         Map<String, Object> attributes = new LinkedHashMap<>();
-        for (Header header : record.getHeadersList()) {
-            String name = header.getName();
+        for (RecordHeader header : record.headers()) {
+            String name = header.nameText();
             if (name.equalsIgnoreCase(TYPE_HEADER))
-                attributes.put(DATA_TYPE, header.getValue().toStringUtf8());
+                attributes.put(DATA_TYPE, header.valueOrEmpty().toStringUtf8());
             else if (name.startsWith(HEADER_PREFIX))
                 attributes.put(
                         name.substring(HEADER_PREFIX.length()),
-                        header.getValue().toStringUtf8());
+                        header.valueOrEmpty().toStringUtf8());
         }
-        ByteString value = record.hasValue() ? record.getValue() : null;
+        ByteString value = record.value();
         try {
-            return dataType(attributes).startsWith(TYPE) ? parse(record.getValue()) : new CloudEvent(attributes, value);
+            return dataType(attributes).startsWith(TYPE)
+                    ? parse(record.valueOrEmpty())
+                    : new CloudEvent(attributes, value);
         } catch (HttpError noEvent) {
             if (dataType(attributes).startsWith(TYPE)) attributes.clear();
             attributes.keySet().retainAll(Set.of(DATA_TYPE));
             attributes.put("specversion", "1.0");
-            attributes.put("id", Long.toString(record.getOffset()));
+            attributes.put("id", Long.toString(record.offset()));
             attributes.put("source", "/topics/" + partition.topic() + "/partitions/" + partition.partition());
             attributes.put("type", "akkord.record");
             return new CloudEvent(attributes, value);
@@ -95,20 +98,16 @@ public record CloudEvent(
     }
 
     /** The record of an event in JSON, which is kept as it came. */
-    public static NewRecord structuredRecord(ByteString json) {
-        return parse(json)
-                .keyed()
-                .setValue(json)
-                .addHeaders(header(TYPE_HEADER, TYPE + "; charset=UTF-8"))
-                .build();
+    public static LogRecord structuredRecord(ByteString json) {
+        return new LogRecord(
+                parse(json).key(), json, List.of(MessageHeaders.of(TYPE_HEADER, TYPE + "; charset=UTF-8")));
     }
 
-    public NewRecord binaryRecord() {
-        NewRecord.Builder record = keyed();
-        attributes.forEach((name, value) ->
-                record.addHeaders(header(name.equals(DATA_TYPE) ? TYPE_HEADER : HEADER_PREFIX + name, value)));
-        if (data != null) record.setValue(data);
-        return record.build();
+    public LogRecord binaryRecord() {
+        List<RecordHeader> headers = new ArrayList<>();
+        attributes.forEach((name, value) -> headers.add(
+                MessageHeaders.of(name.equals(DATA_TYPE) ? TYPE_HEADER : HEADER_PREFIX + name, value.toString())));
+        return new LogRecord(key(), data, headers);
     }
 
     /** In the JSON format. */
@@ -173,18 +172,9 @@ public record CloudEvent(
         return attributes.getOrDefault(DATA_TYPE, Json.TYPE).toString().toLowerCase(Locale.ROOT);
     }
 
-    private NewRecord.Builder keyed() {
+    private @Nullable ByteString key() {
         Object key = attributes.get("partitionkey");
-        return key == null
-                ? NewRecord.newBuilder()
-                : NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(key.toString()));
-    }
-
-    private static Header header(String name, Object value) {
-        return Header.newBuilder()
-                .setName(name)
-                .setValue(ByteString.copyFromUtf8(value.toString()))
-                .build();
+        return key == null ? null : ByteString.copyFromUtf8(key.toString());
     }
 
     private static void checkTime(String time) {

@@ -1,10 +1,10 @@
 package akkord.protocol.door.http.format;
 
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Schema;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.Header;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -78,25 +78,25 @@ public enum RecordFormat {
     }
 
     /** The fields that the REST Proxy gives of a record. */
-    public void writeFields(JsonGenerator out, TopicPartition partition, FetchedRecord record) throws IOException {
+    public void writeFields(JsonGenerator out, TopicPartition partition, LogRecord record) throws IOException {
         out.writeStringField("topic", partition.topic());
-        ofKeys().write(out, "key", record.hasKey() ? record.getKey() : null);
+        ofKeys().write(out, "key", record.key());
         if (this == CLOUDEVENTS) {
             out.writeFieldName("value");
             CloudEvent.of(partition, record).write(out);
-        } else write(out, "value", record.hasValue() ? record.getValue() : null);
+        } else write(out, "value", record.value());
         out.writeNumberField("partition", partition.partition());
-        out.writeNumberField("offset", record.getOffset());
+        out.writeNumberField("offset", record.offset());
     }
 
     /** Timestamp and headers, which the REST Proxy omits and its strict clients would refuse. */
-    public static void writeDetails(JsonGenerator out, FetchedRecord record) throws IOException {
-        out.writeNumberField("timestamp", record.getTimestampMs());
+    public static void writeDetails(JsonGenerator out, LogRecord record) throws IOException {
+        out.writeNumberField("timestamp", record.timestampMillis());
         out.writeArrayFieldStart("headers");
-        for (Header header : record.getHeadersList()) {
+        for (RecordHeader header : record.headers()) {
             out.writeStartObject();
-            out.writeStringField("key", header.getName());
-            BINARY.write(out, "value", header.hasValue() ? header.getValue() : null);
+            out.writeStringField("key", header.nameText());
+            BINARY.write(out, "value", header.value());
             out.writeEndObject();
         }
         out.writeEndArray();

@@ -1,10 +1,10 @@
 package akkord.protocol.door.http.format;
 
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Schema;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.services.client.PostedRecord;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -105,45 +105,48 @@ public final class RecordsReader {
     }
 
     private PostedRecord record(JsonParser in, RecordFormat format) throws IOException {
-        NewRecord.Builder record = NewRecord.newBuilder();
+        ByteString key = null;
+        ByteString value = null;
+        long timestampMillis = LogRecord.UNSET;
+        List<RecordHeader> headers = new ArrayList<>(0);
         OptionalInt partition = OptionalInt.empty();
         while (nextField(in)) {
             switch (in.currentName()) {
                 case "key" -> {
-                    ByteString key = format.ofKeys().read(in, body);
-                    record.setKey(format == RecordFormat.JSON ? jsonKeys.stored(key) : key);
+                    key = format.ofKeys().read(in, body);
+                    if (format == RecordFormat.JSON) key = jsonKeys.stored(key);
                 }
-                case "value" -> record.setValue(format.read(in, body));
+                case "value" -> value = format.read(in, body);
                 case "partition" -> partition = OptionalInt.of((int) number(in, Integer.MAX_VALUE));
-                case "timestamp" -> record.setTimestampMs(number(in, Long.MAX_VALUE));
+                case "timestamp" -> timestampMillis = number(in, Long.MAX_VALUE);
                 case "headers" -> {
                     expect(in, JsonToken.START_ARRAY, "an array");
-                    while (nextObject(in)) record.addHeaders(header(in));
+                    while (nextObject(in)) headers.add(header(in));
                 }
                 default -> throw wrong(in, "named key, value, partition, timestamp or headers");
             }
         }
-        if (format != RecordFormat.CLOUDEVENTS) return new PostedRecord(partition, record.build());
-        if (!record.hasValue()) throw wrong(in, "a record with an event as its value");
-        return new PostedRecord(
-                partition,
-                CloudEvent.structuredRecord(record.getValue()).toBuilder()
-                        .mergeFrom(record.build())
-                        .build());
+        if (format == RecordFormat.CLOUDEVENTS) {
+            if (value == null) throw wrong(in, "a record with an event as its value");
+            LogRecord event = CloudEvent.structuredRecord(value);
+            if (key == null) key = event.key();
+            headers.addAll(0, event.headers());
+        }
+        return new PostedRecord(partition, new LogRecord(LogRecord.UNSET, timestampMillis, key, value, headers));
     }
 
-    private Header header(JsonParser in) throws IOException {
-        Header.Builder header = Header.newBuilder();
+    private RecordHeader header(JsonParser in) throws IOException {
+        ByteString value = null;
         ByteString name = null;
         while (nextField(in)) {
             switch (in.currentName()) {
                 case "key" -> name = RecordFormat.TEXT.read(in, body);
-                case "value" -> header.setValue(RecordFormat.BINARY.read(in, body));
+                case "value" -> value = RecordFormat.BINARY.read(in, body);
                 default -> throw wrong(in, "named key or value");
             }
         }
         if (name == null) throw wrong(in, "a header with a key");
-        return header.setNameBytes(name).build();
+        return new RecordHeader(name, value);
     }
 
     private boolean nextObject(JsonParser in) throws IOException {

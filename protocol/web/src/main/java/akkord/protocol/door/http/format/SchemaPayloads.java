@@ -2,6 +2,7 @@ package akkord.protocol.door.http.format;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.grpc.v1.DecodeRecordsRequest;
 import akkord.protocol.grpc.v1.DecodedRecord;
@@ -9,7 +10,6 @@ import akkord.protocol.grpc.v1.EncodePayloadsRequest;
 import akkord.protocol.grpc.v1.EncodePayloadsResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.JsonStyle;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.RegisterSchemaRequest;
@@ -28,10 +28,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the records of the formats avro, protobuf and jsonschema under the caller's rights, with the REST Proxy's error codes. */
 public record SchemaPayloads(CallerServices services) {
@@ -41,17 +41,21 @@ public record SchemaPayloads(CallerServices services) {
     private static final int REGISTRY_REFUSED = 40801;
 
     private static final Part KEY =
-            new Part("key", 42201, NewRecord::hasKey, NewRecord::getKey, NewRecord.Builder::setKey);
+            new Part("key", 42201, LogRecord::key, (record, key) -> record.with(key, record.value()));
     private static final Part VALUE =
-            new Part("value", 42202, NewRecord::hasValue, NewRecord::getValue, NewRecord.Builder::setValue);
+            new Part("value", 42202, LogRecord::value, (record, value) -> record.with(record.key(), value));
 
     /** @param schemaMissing the error code for a body that has this part and no schema for it */
     private record Part(
             String name,
             int schemaMissing,
-            Predicate<NewRecord> isIn,
-            Function<NewRecord, ByteString> get,
-            BiConsumer<NewRecord.Builder, ByteString> set) {}
+            Function<LogRecord, @Nullable ByteString> get,
+            BiFunction<LogRecord, ByteString, LogRecord> set) {
+
+        boolean isIn(PostedRecord posted) {
+            return get.apply(posted.record()) != null;
+        }
+    }
 
     /** Records as they are stored, and the ids of their schemas. */
     public record Encoded(List<PostedRecord> records, Optional<Integer> keySchemaId, Optional<Integer> valueSchemaId) {
@@ -79,7 +83,7 @@ public record SchemaPayloads(CallerServices services) {
     private static void requireSchema(Part part, RecordsReader body, List<PostedRecord> records) {
         boolean isGiven = body.schemaId(part.name()).isPresent()
                 || body.schemaText(part.name()).isPresent();
-        if (!isGiven && records.stream().map(PostedRecord::record).anyMatch(part.isIn()))
+        if (!isGiven && records.stream().anyMatch(part::isIn))
             throw new HttpError(
                     part.schemaMissing(),
                     "a record has a " + part.name() + ", so the body needs " + part.name() + "_schema or " + part.name()
@@ -105,7 +109,7 @@ public record SchemaPayloads(CallerServices services) {
     private CompletionStage<List<PostedRecord>> encode(
             Part part, Optional<Integer> schemaId, List<PostedRecord> records) {
         int[] having = IntStream.range(0, records.size())
-                .filter(index -> part.isIn().test(records.get(index).record()))
+                .filter(index -> part.isIn(records.get(index)))
                 .toArray();
         if (schemaId.isEmpty() || having.length == 0) return completedFuture(records);
         EncodePayloadsRequest.Builder request =
@@ -127,9 +131,8 @@ public record SchemaPayloads(CallerServices services) {
         List<PostedRecord> encoded = new ArrayList<>(records);
         for (int i = 0; i < having.length; i++) {
             PostedRecord posted = records.get(having[i]);
-            NewRecord.Builder record = posted.record().toBuilder();
-            part.set().accept(record, response.getPayloads(i));
-            encoded.set(having[i], new PostedRecord(posted.partition(), record.build()));
+            LogRecord record = part.set().apply(posted.record(), response.getPayloads(i));
+            encoded.set(having[i], new PostedRecord(posted.partition(), record));
         }
         return encoded;
     }

@@ -121,7 +121,7 @@ public final class TopicRoutes {
                 .describe(partition)
                 .thenCompose(exists -> topics(call).fetchAt(partition, offset))
                 .thenApply(records -> {
-                    if (records.isEmpty() || records.get(0).getOffset() != offset)
+                    if (records.isEmpty() || records.get(0).offset() != offset)
                         throw new HttpError(404, partition + " has no committed record at offset " + offset);
                     CloudEvent event = CloudEvent.of(partition, records.get(0));
                     return call.header("Accept").orElse("").contains(CloudEvent.TYPE)

@@ -3,10 +3,9 @@ package akkord.protocol.door.http.format;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.Json;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.NewRecord;
 import com.google.protobuf.ByteString;
 import java.nio.charset.Charset;
 import java.util.Base64;
@@ -34,12 +33,13 @@ class RecordFormatTest {
         for (String space : List.of("", " \r\n\t")) {
             String padded = space + value + space;
             byte[] body = ("{\"records\":[{\"key\":" + padded + ",\"value\":" + padded + "}]}").getBytes(UTF_8);
-            NewRecord record = new RecordsReader(body, 1, JsonKeys.AS_WRITTEN)
+            LogRecord record = new RecordsReader(body, 1, JsonKeys.AS_WRITTEN)
                     .records(RecordFormat.JSON)
                     .get(0)
                     .record();
 
-            assertThat(List.of(record.getKey(), record.getValue())).containsOnly(ByteString.copyFromUtf8(value));
+            assertThat(List.of(record.keyOrEmpty(), record.valueOrEmpty()))
+                    .containsOnly(ByteString.copyFromUtf8(value));
             assertThat(given(RecordFormat.JSON, padded.getBytes(UTF_8)))
                     .contains("\"value\":" + value + ",\"partition\"");
         }
@@ -93,9 +93,10 @@ class RecordFormatTest {
     void keysGetTheRestProxysSpellingOnlyOnRequest(String written, String normalized) {
         byte[] body = ("{\"records\":[{\"key\":" + written + ",\"value\":" + written + "}]}").getBytes(UTF_8);
 
-        assertThat(first(body, JsonKeys.AS_WRITTEN).getKey().toStringUtf8()).isEqualTo(written);
-        assertThat(first(body, JsonKeys.REST_PROXY).getKey().toStringUtf8()).isEqualTo(normalized);
-        assertThat(first(body, JsonKeys.REST_PROXY).getValue().toStringUtf8()).isEqualTo(written);
+        assertThat(first(body, JsonKeys.AS_WRITTEN).keyText()).isEqualTo(written);
+        assertThat(first(body, JsonKeys.REST_PROXY).keyText()).isEqualTo(normalized);
+        assertThat(first(body, JsonKeys.REST_PROXY).valueOrEmpty().toStringUtf8())
+                .isEqualTo(written);
     }
 
     @ParameterizedTest
@@ -103,10 +104,11 @@ class RecordFormatTest {
     void aBodyMayBeginWithAByteOrderMark(String charset) {
         byte[] body = "\uFEFF{\"records\":[{\"value\":\"é\"}]}".getBytes(Charset.forName(charset));
 
-        assertThat(first(body, JsonKeys.AS_WRITTEN).getValue().toStringUtf8()).isEqualTo("\"é\"");
+        assertThat(first(body, JsonKeys.AS_WRITTEN).valueOrEmpty().toStringUtf8())
+                .isEqualTo("\"é\"");
     }
 
-    private static NewRecord first(byte[] body, JsonKeys keys) {
+    private static LogRecord first(byte[] body, JsonKeys keys) {
         return new RecordsReader(body, 1, keys)
                 .records(RecordFormat.JSON)
                 .get(0)
@@ -114,10 +116,7 @@ class RecordFormatTest {
     }
 
     private static String given(RecordFormat format, byte[] value) {
-        FetchedRecord record = FetchedRecord.newBuilder()
-                .setOffset(7)
-                .setValue(ByteString.copyFrom(value))
-                .build();
+        LogRecord record = new LogRecord(7, 0, null, ByteString.copyFrom(value), List.of());
         return new String(
                 Json.write(out -> {
                     out.writeStartObject();

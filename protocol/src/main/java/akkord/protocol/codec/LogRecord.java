@@ -1,0 +1,93 @@
+package akkord.protocol.codec;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record inside the node: what doors, queues and subscribers write and read. The bytes of a record that was read are views of its
+ * batch; see {@link #detached}.
+ *
+ * @param offset {@link #UNSET} until the record is stored
+ * @param timestampMillis {@link #UNSET} for the time of the write
+ */
+public record LogRecord(
+        long offset,
+        long timestampMillis,
+        @Nullable ByteString key,
+        @Nullable ByteString value,
+        List<RecordHeader> headers) {
+
+    public static final long UNSET = Long.MIN_VALUE;
+
+    /** The heap of the objects of a record or of a header. */
+    private static final long OBJECTS_BYTES = 200;
+
+    /** A record to write. */
+    public LogRecord(@Nullable ByteString key, @Nullable ByteString value, List<RecordHeader> headers) {
+        this(UNSET, UNSET, key, value, headers);
+    }
+
+    public ByteString keyOrEmpty() {
+        return key == null ? ByteString.EMPTY : key;
+    }
+
+    /** The key as UTF-8; empty if there is none. */
+    public String keyText() {
+        return keyOrEmpty().toStringUtf8();
+    }
+
+    public ByteString valueOrEmpty() {
+        return value == null ? ByteString.EMPTY : value;
+    }
+
+    public LogRecord at(long newOffset, long newTimestampMillis) {
+        return new LogRecord(newOffset, newTimestampMillis, key, value, headers);
+    }
+
+    public LogRecord with(@Nullable ByteString newKey, @Nullable ByteString newValue) {
+        return new LogRecord(offset, timestampMillis, newKey, newValue, headers);
+    }
+
+    /** Adds a header after the others. */
+    public LogRecord withHeader(RecordHeader header) {
+        List<RecordHeader> all = new ArrayList<>(headers);
+        all.add(header);
+        return new LogRecord(offset, timestampMillis, key, value, all);
+    }
+
+    /** The bytes of key, value and headers. */
+    public long contentBytes() {
+        long bytes = (long) keyOrEmpty().size() + valueOrEmpty().size();
+        for (RecordHeader header : headers)
+            bytes += header.name().size() + header.valueOrEmpty().size();
+        return bytes;
+    }
+
+    /** The most bytes that the record takes in an uncompressed batch. */
+    public long storedBytes() {
+        return PlainBatchBuilder.sizeInBytesMax(key, value, headers);
+    }
+
+    /** An estimate of the record's heap, for the memory budget. */
+    public long heapBytes() {
+        return contentBytes() + OBJECTS_BYTES * (1 + headers.size());
+    }
+
+    /** Copies the record's bytes, so that keeping it does not keep the buffer of a whole fetch alive. */
+    public LogRecord detached() {
+        List<RecordHeader> own = new ArrayList<>(headers.size());
+        for (RecordHeader header : headers) own.add(new RecordHeader(copy(header.name()), copyOrNull(header.value())));
+        return new LogRecord(offset, timestampMillis, copyOrNull(key), copyOrNull(value), own);
+    }
+
+    private static @Nullable ByteString copyOrNull(@Nullable ByteString view) {
+        return view == null ? null : copy(view);
+    }
+
+    private static ByteString copy(ByteString view) {
+        return UnsafeByteOperations.unsafeWrap(view.toByteArray());
+    }
+}
