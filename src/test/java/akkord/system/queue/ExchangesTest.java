@@ -34,6 +34,7 @@ import akkord.protocol.queue.field.FieldTable;
 import akkord.protocol.queue.field.MessageFields;
 import akkord.protocol.queue.field.Property;
 import akkord.protocol.queue.field.QueueArguments;
+import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.PostedRecord;
 import akkord.protocol.services.client.Publisher;
 import akkord.protocol.services.common.RecordProtos;
@@ -50,6 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -530,6 +532,64 @@ class ExchangesTest {
         await(inbox.subscription.close());
         await(client.queues.declare("until-read", options));
         assertThat(client.ready("until-read")).isEmpty();
+    }
+
+    @Test
+    void aCommitThatOneDestinationRefusesLeavesNothingAndCanBeRepeated() throws Exception {
+        for (String queue : List.of("all-in-1", "all-in-2", "all-out")) client.queue(queue, true, PLAIN);
+        client.queue("all-temporary", false, PLAIN);
+        await(topics().create(CreateTopicRequest.newBuilder()
+                .setName("all-small")
+                .setPartitions(1)
+                .putConfig("max.message.bytes", "1000")
+                .build()));
+        client.bind(Endpoint.exchange("amq.fanout"), Endpoint.topic("all-small"), "");
+        List<Inbox> inboxes = new ArrayList<>();
+        for (String queue : List.of("all-in-1", "all-in-2")) {
+            client.publish("", queue, "job");
+            inboxes.add(new Inbox(client.queues, queue, 1));
+            inboxes.get(inboxes.size() - 1).next();
+        }
+        Transaction transaction = client.host.transaction();
+        Function<String, CompletionStage<?>> commit = forTopic -> {
+            for (String queue : List.of("all-out", "all-temporary"))
+                transaction.publish("", message(queue, "result", PLAIN), List.of());
+            transaction.publish("amq.fanout", message("", forTopic, PLAIN), List.of());
+            for (Inbox inbox : inboxes) transaction.settle(inbox.subscription, List.of(0L), Outcome.ACK);
+            return transaction.commit();
+        };
+
+        assertFails(commit.apply("x".repeat(5_000)), PRECONDITION_FAILED, "max.message.bytes");
+
+        assertThat(transaction.isInDoubt()).isFalse();
+        await(commit.apply("fits"));
+        assertThat(List.of(client.ready("all-out"), client.ready("all-temporary")))
+                .containsOnly(List.of("result"));
+        for (String queue : List.of("all-in-1", "all-in-2"))
+            assertThat(await(client.queues.describe(queue)).counts().acknowledgedTotal())
+                    .isEqualTo(1);
+        deleteTopic("all-small");
+    }
+
+    @Test
+    void aCommitWithAnEndedConsumerStoresNothingAndLeavesTheOthersTheirMessages() throws Exception {
+        for (String queue : List.of("ended-in", "ended-out")) client.queue(queue, true, PLAIN);
+        for (String job : List.of("a", "b")) client.publish("", "ended-in", job);
+        Inbox staying = new Inbox(client.queues, "ended-in", 1);
+        QueueDelivery kept = staying.next();
+        Inbox ended = new Inbox(client.queues, "ended-in", 1);
+        Transaction transaction = client.host.transaction();
+        transaction.publish("", message("ended-out", "result", PLAIN), List.of());
+        transaction.settle(staying.subscription, List.of(kept.id()), Outcome.ACK);
+        transaction.settle(ended.subscription, List.of(ended.next().id()), Outcome.ACK);
+        await(ended.subscription.close());
+
+        assertFails(transaction.commit(), BrokerFailure.Kind.UNAVAILABLE, "closed");
+
+        client.publish("", "ended-out", "later");
+        assertThat(new Inbox(client.queues, "ended-out", 5).accept(1)).containsExactly("later");
+        staying.settle(kept, Outcome.ACK);
+        assertThat(staying.accept(1)).containsExactly("b");
     }
 
     private List<String> forwardedUntilLast(String queue) {

@@ -123,8 +123,9 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         for (Object message : messages) {
             if (message instanceof KeeperCommand.Ask ask) {
                 onAsk(ask);
-                confirms |=
-                        ask.request() instanceof KeeperRequest.Count || ask.request() instanceof KeeperRequest.Touch;
+                confirms |= ask.request() instanceof KeeperRequest.Count
+                        || ask.request() instanceof KeeperRequest.Touch
+                        || ask.request() instanceof KeeperRequest.Resolve;
             } else if (message instanceof Copy ended) onCopyEnded(ended);
             else if (message instanceof CaughtUp) core.caughtUp(now());
             else if (message == Reminder.DEADLINE) self.awake();
@@ -188,6 +189,8 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
             else if (isStopping) continue;
             else if (effect instanceof QueueEffect.CopyLetters letters) copy(letters);
             else if (effect instanceof QueueEffect.CatchUp) catchUp();
+            else if (effect instanceof QueueEffect.ResolveCommit resolve)
+                context.chores().get().thenCompose(chores -> chores.resolve(queue, resolve.commit()));
             else if (effect instanceof QueueEffect.DeleteQueue)
                 context.chores().get().thenCompose(chores -> chores.delete(queue));
         }

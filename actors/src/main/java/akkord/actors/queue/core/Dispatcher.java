@@ -9,6 +9,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.queue.keeper.Settlement;
@@ -160,7 +161,15 @@ final class Dispatcher {
                 Span.forEach(settlement.offsets(), offset -> {
                     if (holder.held.contains(offset)) presence(holder).skipped.add(offset);
                 });
-        out.emit(new Settled(holder.id, sync.number(), sync.listens(), sync.settlements(), unused, policy));
+        CommitId commit = sync.commit();
+        out.emit(new Settled(
+                holder.id,
+                sync.number(),
+                sync.listens(),
+                commit == null ? sync.settlements() : List.of(),
+                unused,
+                policy));
+        if (commit != null) out.emit(new QueueEvent.Prepared(commit, holder.id, sync.settlements()));
     }
 
     private void end(Holder holder, Policy policy) {

@@ -14,6 +14,7 @@ import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.UnusedQueue;
 import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.queue.keeper.LogReport;
@@ -44,6 +45,9 @@ public final class QueueCore {
     private final Dispatcher dispatcher;
     private final LetterCopies letters;
     private final List<CatchingUp> catchingUp = new ArrayList<>();
+    /** For how many ticks each commit has been in progress. */
+    private Map<CommitId, Integer> commitTicks = Map.of();
+
     private QueueOptions options = QueueOptions.DURABLE;
     private long lastUsedMillis;
 
@@ -86,6 +90,7 @@ public final class QueueCore {
         else if (request instanceof KeeperRequest.Consume consume) onSync(consume.sync(), to, nowMillis);
         else if (request instanceof KeeperRequest.Report report) onReport(report.report(), to, nowMillis);
         else if (request instanceof KeeperRequest.CatchUp catchUp) catchingUp.add(new CatchingUp(catchUp.end(), to));
+        else if (request instanceof KeeperRequest.Resolve resolve) onResolve(resolve, to, nowMillis);
         else if (request instanceof KeeperRequest.Count) onCount(to, nowMillis);
         else if (request instanceof KeeperRequest.Purge purge) onPurge(purge.end(), to, nowMillis);
         else if (request instanceof KeeperRequest.Browse browse) onBrowse(browse, to, nowMillis);
@@ -109,6 +114,7 @@ public final class QueueCore {
         for (CatchingUp each : catchingUp)
             out.refuse(each.to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the queue is still reading its log; try again");
         catchingUp.clear();
+        checkCommits();
         if (hasListener()) lastUsedMillis = nowMillis;
         if (!isUnused(nowMillis)) return;
         if (options.hasDeadLetters()) out.add(new QueueEffect.CatchUp());
@@ -147,7 +153,7 @@ public final class QueueCore {
         });
         letters.startNext(nowMillis);
         isAbandoned = isAbandoned && !hasListener();
-        if (isAbandoned && letters.isIdle()) close();
+        if (isAbandoned && letters.isIdle() && state.prepared().isEmpty()) close();
         return out.drain();
     }
 
@@ -162,6 +168,7 @@ public final class QueueCore {
                 || (state.consumers().isEmpty()
                         && !state.isClosed()
                         && letters.isIdle()
+                        && state.prepared().isEmpty()
                         && nextDeadlineMillis() == Long.MAX_VALUE
                         && options.unusedMillis() == QueueOptions.NONE);
     }
@@ -208,7 +215,11 @@ public final class QueueCore {
 
     /** Ends the consumers that hold lost messages, or their settlements would apply to the next messages at those offsets. */
     private void truncate(long end, long nowMillis) {
-        dispatcher.endIf(holder -> holder.held.next(end) != OffsetSet.NONE, policy(nowMillis));
+        dispatcher.endIf(
+                holder -> holder.held.next(end) != OffsetSet.NONE
+                        || state.prepared().stream()
+                                .anyMatch(part -> part.consumer().equals(holder.id)),
+                policy(nowMillis));
         dispatcher.forgetSkipped();
         out.emit(new Truncated(end));
     }
@@ -226,6 +237,23 @@ public final class QueueCore {
                 expires,
                 each.bodyBytes(),
                 once);
+    }
+
+    private void onResolve(KeeperRequest.Resolve resolve, Consumer<KeeperReply> to, long nowMillis) {
+        if (state.prepared().stream().anyMatch(part -> part.commit().equals(resolve.commit())))
+            out.emit(new QueueEvent.Resolved(resolve.commit(), resolve.committed(), policy(nowMillis)));
+        out.answer(to, new KeeperReply.Done());
+    }
+
+    /** A commit gets as much time as a silent consumer. */
+    private void checkCommits() {
+        Map<CommitId, Integer> older = new HashMap<>();
+        for (QueueEvent.Prepared part : state.prepared())
+            older.put(part.commit(), commitTicks.getOrDefault(part.commit(), 0) + 1);
+        commitTicks = older;
+        older.forEach((commit, ticks) -> {
+            if (ticks > QueueLimits.LEASE_TICKS) out.add(new QueueEffect.ResolveCommit(commit));
+        });
     }
 
     private boolean hasListener() {
@@ -269,6 +297,7 @@ public final class QueueCore {
 
     private boolean isUnused(long nowMillis) {
         return letters.isIdle()
+                && state.prepared().isEmpty()
                 && !hasListener()
                 && UnusedQueue.isDue(
                         options, lastUsedMillis + REPLY_MILLIS, state.backlog().nextExpiryMillis(), nowMillis);

@@ -1,5 +1,6 @@
 package akkord.actors.queue.core;
 
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.KeeperChores;
 import akkord.protocol.queue.keeper.KeeperReply;
 import java.util.function.Consumer;
@@ -14,6 +15,9 @@ public sealed interface QueueEffect {
 
     /** Has the keeper learn the whole log, and then calls {@link QueueCore#caughtUp}. */
     record CatchUp() implements QueueEffect {}
+
+    /** The node that began the commit has not reported its outcome. Repeated until the keeper has got it. */
+    record ResolveCommit(CommitId commit) implements QueueEffect {}
 
     /** The queue is closed. Repeated until the queue is gone. */
     record DeleteQueue() implements QueueEffect {}

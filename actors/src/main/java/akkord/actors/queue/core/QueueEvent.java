@@ -2,6 +2,7 @@ package akkord.actors.queue.core;
 
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.CopyRun;
 import akkord.protocol.queue.keeper.Settlement;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -38,6 +39,12 @@ public sealed interface QueueEvent extends QueuePersisted {
             List<Span> unused,
             Policy policy)
             implements QueueEvent {}
+
+    /** These settlements wait for a transaction. Their messages are neither the consumer's nor ready until then. */
+    record Prepared(CommitId commit, String consumer, List<Settlement> settlements) implements QueueEvent {}
+
+    /** The transaction has ended. If it was aborted, its messages return to their consumers. */
+    record Resolved(CommitId commit, boolean committed, Policy policy) implements QueueEvent {}
 
     /** The consumer holds these messages, which were ready. */
     record Granted(String consumer, List<Span> offsets) implements QueueEvent {}

@@ -46,8 +46,9 @@ public record QueueSnapshot(
     public record StoredTotals(long published, long delivered, long acknowledged) {}
 
     /** The state that snapshots of 0.3.0 lack. See the fields of {@link QueueState}. */
-    public record Additions(boolean closed, int truncations, List<SeenCopies.Stored> copies) {
+    public record Additions(
+            boolean closed, int truncations, List<SeenCopies.Stored> copies, List<QueueEvent.Prepared> prepared) {
 
-        static final Additions NONE = new Additions(false, 0, List.of());
+        static final Additions NONE = new Additions(false, 0, List.of(), List.of());
     }
 }

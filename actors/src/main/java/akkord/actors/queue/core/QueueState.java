@@ -22,11 +22,13 @@ import akkord.protocol.queue.SeenCopies;
 import akkord.protocol.queue.keeper.Arrival;
 import akkord.protocol.queue.keeper.CopyRun;
 import akkord.protocol.queue.keeper.Settlement;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The persistent state of a queue. Only events change it. */
@@ -36,6 +38,8 @@ final class QueueState {
 
     /** In the order of joining. */
     private final Map<String, Holder> consumers = new LinkedHashMap<>();
+
+    private final List<QueueEvent.Prepared> prepared = new ArrayList<>(0);
 
     private Backlog backlog = new Backlog();
     private long end;
@@ -57,6 +61,8 @@ final class QueueState {
         else if (event instanceof Granted granted) onGranted(granted);
         else if (event instanceof Settled settled) onSettled(settled);
         else if (event instanceof Joined joined) consumers.put(joined.consumer(), new Holder(joined));
+        else if (event instanceof QueueEvent.Prepared part) onPrepared(part);
+        else if (event instanceof QueueEvent.Resolved resolved) onResolved(resolved);
         else if (event instanceof Left left) onLeft(left);
         else if (event instanceof TimePassed passed) backlog.fireTimers(passed.policy());
         else if (event instanceof Dropped dropped) backlog.dropOldest(dropped.count(), dropped.policy());
@@ -110,6 +116,36 @@ final class QueueState {
         });
     }
 
+    private void onPrepared(QueueEvent.Prepared part) {
+        prepared.add(only(part, known(part.consumer()).held::remove));
+    }
+
+    private void onResolved(QueueEvent.Resolved resolved) {
+        for (QueueEvent.Prepared part : prepared) {
+            if (!part.commit().equals(resolved.commit())) continue;
+            Holder holder = consumers.get(part.consumer());
+            for (Settlement settlement : part.settlements())
+                Span.forEach(settlement.offsets(), offset -> {
+                    if (resolved.committed()) settle(offset, settlement.outcome(), resolved.policy());
+                    else if (holder != null) holder.held.add(offset);
+                    else backlog.fail(offset, resolved.policy());
+                });
+        }
+        prepared.removeIf(part -> part.commit().equals(resolved.commit()));
+    }
+
+    private static QueueEvent.Prepared only(QueueEvent.Prepared part, LongPredicate keeps) {
+        List<Settlement> kept = new ArrayList<>();
+        for (Settlement settlement : part.settlements()) {
+            List<Span> offsets = new ArrayList<>();
+            Span.forEach(settlement.offsets(), offset -> {
+                if (keeps.test(offset)) Span.append(offsets, offset);
+            });
+            kept.add(new Settlement(settlement.outcome(), offsets));
+        }
+        return new QueueEvent.Prepared(part.commit(), part.consumer(), kept);
+    }
+
     private void settle(long offset, Outcome outcome, Policy policy) {
         switch (outcome) {
             case ACK -> {
@@ -140,6 +176,7 @@ final class QueueState {
     private void remove(long from, long below) {
         OffsetSet removed = backlog.remove(from, below);
         for (Holder holder : consumers.values()) holder.held.removeAll(removed);
+        prepared.replaceAll(part -> only(part, offset -> !removed.contains(offset)));
     }
 
     private Holder known(String consumer) {
@@ -153,7 +190,7 @@ final class QueueState {
                 backlog.stored(),
                 consumers.values().stream().map(Holder::stored).toList(),
                 new StoredTotals(published, delivered, acknowledged),
-                new QueueSnapshot.Additions(isClosed, truncations, copies.stored()));
+                new QueueSnapshot.Additions(isClosed, truncations, copies.stored(), List.copyOf(prepared)));
     }
 
     void load(QueueSnapshot snapshot) {
@@ -169,6 +206,8 @@ final class QueueState {
                 Objects.requireNonNullElse(snapshot.additions(), QueueSnapshot.Additions.NONE);
         isClosed = additions.closed();
         truncations = additions.truncations();
+        prepared.clear();
+        prepared.addAll(additions.prepared());
         copies = SeenCopies.of(additions.copies());
     }
 
@@ -226,5 +265,10 @@ final class QueueState {
 
     int truncations() {
         return truncations;
+    }
+
+    /** The settlements that wait for a transaction. */
+    List<QueueEvent.Prepared> prepared() {
+        return prepared;
     }
 }

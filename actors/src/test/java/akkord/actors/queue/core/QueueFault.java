@@ -18,6 +18,8 @@ enum QueueFault {
     SNAPSHOT_LOSES_SIZES,
     /** A message with the lifetime 0 then survives its return from a consumer. */
     SNAPSHOT_LOSES_EXPIRED,
+    /** The keeper does not ask for the outcome of a commit whose node has died. */
+    PRESUMES_AN_ABORT,
     /** The keeper's clock is ahead. */
     FIRES_EARLY
 }

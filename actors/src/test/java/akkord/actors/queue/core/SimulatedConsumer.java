@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.consumer.ConsumerCore;
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.queue.keeper.Sync;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -27,6 +29,9 @@ final class SimulatedConsumer {
 
     /** For each held message, an object that stands for its present delivery. */
     private final Map<Long, Object> held = new HashMap<>();
+
+    /** Tell the keeper the outcome of a commit, until it has answered. */
+    private final Map<CommitId, Runnable> unresolved = new LinkedHashMap<>();
 
     private List<Offer> reading = List.of();
     private Sync last;
@@ -55,6 +60,7 @@ final class SimulatedConsumer {
             if (world.isHealed) settleSome(true);
             else actAtRandom();
         }
+        if (random.nextInt(3) == 0) unresolved.values().forEach(Runnable::run);
         Sync next = core.nextSync(world.now);
         if (next != null) send(next);
         else if (last != null && core.awaits(last) && world.now >= sentMillis + RETRY_MILLIS) send(last);
@@ -72,6 +78,7 @@ final class SimulatedConsumer {
             held.clear();
             core.close(() -> isOver = true);
         } else if (choice < 184) frozenUntilMillis = world.now + random.nextInt(3 * SimulatedQueue.LEASE_MILLIS);
+        else if (choice >= 380) commitSome();
         else if (choice < 185) {
             end();
             if (random.nextBoolean()) world.endedProcesses.add(process);
@@ -93,6 +100,36 @@ final class SimulatedConsumer {
                 .toList();
         assertThat(core.settle(some, outcome, () -> confirmations.forEach(Runnable::run)))
                 .isTrue();
+    }
+
+    /** Acknowledges in a transaction. The consumer may die at any step, and the keeper may abort the transaction. */
+    private void commitSome() {
+        List<Long> some = new ArrayList<>(held.keySet());
+        some.removeIf(offset -> random.nextBoolean());
+        if (some.isEmpty()) return;
+        CommitId commit = new CommitId(process, world.now, (short) random.nextInt());
+        Map<Long, Object> deliveries = new HashMap<>();
+        some.forEach(offset -> deliveries.put(offset, held.remove(offset)));
+        Runnable prepared = () -> {
+            boolean isCommitted = world.end(commit, random.nextInt(3) > 0);
+            if (isCommitted)
+                some.forEach(offset -> world.facts
+                        .settling(offset, Outcome.ACK, true, world.now)
+                        .run());
+            if (random.nextInt(10) == 0) end();
+            else resolve(commit, isCommitted, deliveries);
+        };
+        assertThat(core.settle(some, Outcome.ACK, commit, prepared)).isTrue();
+    }
+
+    private void resolve(CommitId commit, boolean isCommitted, Map<Long, Object> deliveries) {
+        unresolved.put(
+                commit,
+                () -> world.ask(new KeeperRequest.Resolve(commit, isCommitted), done -> {
+                    if (unresolved.remove(commit) == null || isCommitted || core.isClosing()) return;
+                    core.holdAgain(List.copyOf(deliveries.keySet()));
+                    held.putAll(deliveries);
+                }));
     }
 
     private void endRead() {

@@ -9,13 +9,16 @@ import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.Arrival;
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.queue.keeper.LogReport;
 import akkord.protocol.queue.keeper.Sync;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -48,6 +51,8 @@ final class SimulatedQueue {
     private final List<Runnable> network = new ArrayList<>();
     private final List<SimulatedConsumer> consumers = new ArrayList<>();
     private final List<QueueEvent> journal = new ArrayList<>();
+    private final Map<CommitId, Boolean> outcomes = new HashMap<>();
+
     private QueueSnapshot snapshot;
     private QueueCore keeper;
     private KeeperReply.Position reported = new KeeperReply.Position(0, -1, -1, false);
@@ -88,6 +93,11 @@ final class SimulatedQueue {
 
     void ask(KeeperRequest request, Consumer<KeeperReply> replyTo) {
         transmit(() -> keeper.handle(tampered(request), reply -> transmit(() -> replyTo.accept(reply)), keeperNow()));
+    }
+
+    /** Asks the coordinator to end a transaction, and returns its outcome, which the first request decides. */
+    boolean end(CommitId commit, boolean commits) {
+        return outcomes.computeIfAbsent(commit, open -> commits);
     }
 
     void later(Runnable delivery) {
@@ -204,6 +214,12 @@ final class SimulatedQueue {
         QueueCore asking = keeper;
         for (QueueEffect effect : effects) {
             if (effect instanceof QueueEffect.Answer answer) answer.to().accept(answer.reply());
+            else if (effect instanceof QueueEffect.ResolveCommit resolve)
+                ask(
+                        new KeeperRequest.Resolve(
+                                resolve.commit(),
+                                end(resolve.commit(), false) && fault != QueueFault.PRESUMES_AN_ABORT),
+                        done -> {});
             else if (effect instanceof QueueEffect.CopyLetters copy)
                 later(() -> {
                     List<Span> asked = copy.letters().offsets();
@@ -255,7 +271,8 @@ final class SimulatedQueue {
                     sync.lastGrant(),
                     sync.room(),
                     sync.settlements(),
-                    sync.unused()));
+                    sync.unused(),
+                    sync.commit()));
         }
         if (fault == QueueFault.TAKES_LATE_REPORTS && request instanceof KeeperRequest.Report asked) {
             LogReport late = asked.report();

@@ -3,6 +3,7 @@ package akkord.protocol.queue.consumer;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.KeeperReply.Synced;
 import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.queue.keeper.Settlement;
@@ -12,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +47,8 @@ public final class ConsumerCore<C> {
             Kind kind,
             Outcome outcome,
             List<Long> offsets,
-            @Nullable C handle) {}
+            @Nullable C handle,
+            @Nullable CommitId commit) {}
 
     private final String id;
     private final String process;
@@ -84,12 +87,22 @@ public final class ConsumerCore<C> {
 
     /** False, and nothing is settled, unless the door holds each of the messages and names it once. */
     public boolean settle(List<Long> offsets, Outcome outcome, C call) {
+        return settle(offsets, outcome, null, call);
+    }
+
+    /** After the keeper has learned that a commit was aborted, the door holds its messages again. */
+    public void holdAgain(List<Long> offsets) {
+        offsets.forEach(held::add);
+    }
+
+    /** @param commit if set, the settlement counts only if this transaction commits */
+    public boolean settle(List<Long> offsets, Outcome outcome, @Nullable CommitId commit, C call) {
         for (int index = 0; index < offsets.size(); index++) {
             if (held.remove(offsets.get(index))) continue;
             offsets.subList(0, index).forEach(held::add);
             return false;
         }
-        enqueueSettlement(offsets, outcome, call);
+        enqueueSettlement(offsets, outcome, commit, call);
         return true;
     }
 
@@ -148,7 +161,8 @@ public final class ConsumerCore<C> {
                 lastGrant,
                 room,
                 settlements,
-                List.copyOf(unused));
+                List.copyOf(unused),
+                settlements.isEmpty() ? null : sent.get(0).commit);
         unused.clear();
         sentMillis = nowMillis;
         return unanswered;
@@ -209,7 +223,7 @@ public final class ConsumerCore<C> {
             else if (held.add(offer.first())) delivered.add(offer);
         }
         for (int rest = all.size() - 1; rest >= next; rest--) granted.addFirst(all.get(rest));
-        if (!missing.isEmpty()) enqueueSettlement(missing, Outcome.ACK, null);
+        if (!missing.isEmpty()) enqueueSettlement(missing, Outcome.ACK, null, null);
         return delivered;
     }
 
@@ -241,7 +255,10 @@ public final class ConsumerCore<C> {
         while (hasCallToSend()) {
             Call<C> call = waiting.element();
             offsets += call.offsets.size();
-            if (!sent.isEmpty() && (call.kind == Kind.CLOSE || offsets > Sync.SETTLED_MAX)) break;
+            if (!sent.isEmpty()
+                    && (call.kind == Kind.CLOSE
+                            || offsets > Sync.SETTLED_MAX
+                            || !Objects.equals(call.commit, sent.get(0).commit))) break;
             sent.add(waiting.remove());
             if (call.kind == Kind.JOIN) return Step.JOIN;
             if (call.kind == Kind.PULL) break;
@@ -262,15 +279,15 @@ public final class ConsumerCore<C> {
         for (long offset : call.offsets) Span.append(spans, offset);
     }
 
-    private void enqueueSettlement(List<Long> offsets, Outcome outcome, @Nullable C call) {
+    private void enqueueSettlement(List<Long> offsets, Outcome outcome, @Nullable CommitId commit, @Nullable C call) {
         int from = 0;
         for (; offsets.size() - from > Sync.SETTLED_MAX; from += Sync.SETTLED_MAX)
             waiting.add(new Call<>(
-                    Kind.SETTLE, outcome, List.copyOf(offsets.subList(from, from + Sync.SETTLED_MAX)), null));
-        waiting.add(new Call<>(Kind.SETTLE, outcome, List.copyOf(offsets.subList(from, offsets.size())), call));
+                    Kind.SETTLE, outcome, List.copyOf(offsets.subList(from, from + Sync.SETTLED_MAX)), null, commit));
+        waiting.add(new Call<>(Kind.SETTLE, outcome, List.copyOf(offsets.subList(from, offsets.size())), call, commit));
     }
 
     private void enqueue(Kind kind, C call) {
-        waiting.add(new Call<>(kind, Outcome.ACK, List.of(), call));
+        waiting.add(new Call<>(kind, Outcome.ACK, List.of(), call, null));
     }
 }

@@ -33,6 +33,9 @@ public interface KeeperChores {
     /** Completes when the keeper knows every message that was confirmed before this call. */
     CompletionStage<?> catchUp(TopicId queue);
 
+    /** Aborts the transaction unless it has committed, and tells the keeper the outcome. */
+    CompletionStage<?> resolve(TopicId queue, CommitId commit);
+
     /** Deletes a queue that its keeper has closed. */
     CompletionStage<?> delete(TopicId queue);
 }

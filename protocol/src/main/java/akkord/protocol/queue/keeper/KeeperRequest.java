@@ -14,6 +14,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
     @Type(value = KeeperRequest.Purge.class, name = "purge"),
     @Type(value = KeeperRequest.Browse.class, name = "browse"),
     @Type(value = KeeperRequest.ListUnfinished.class, name = "list-unfinished"),
+    @Type(value = KeeperRequest.Resolve.class, name = "resolve"),
     @Type(value = KeeperRequest.Touch.class, name = "touch"),
     @Type(value = KeeperRequest.Abandon.class, name = "abandon"),
     @Type(value = KeeperRequest.Forget.class, name = "forget")
@@ -40,6 +41,9 @@ public sealed interface KeeperRequest {
 
     /** Lists the unfinished messages from an offset on, for a backup. Answered with {@link KeeperReply.Unfinished}. */
     record ListUnfinished(long from) implements KeeperRequest {}
+
+    /** Applies or cancels the settlements that wait for a transaction. Answered with {@link KeeperReply.Done}. */
+    record Resolve(CommitId commit, boolean committed) implements KeeperRequest {}
 
     /** Counts as a use of the queue. Answered with {@link KeeperReply.Done}. */
     record Touch() implements KeeperRequest {}

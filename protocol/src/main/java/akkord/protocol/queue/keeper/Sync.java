@@ -1,7 +1,9 @@
 package akkord.protocol.queue.keeper;
 
 import akkord.protocol.offsets.Span;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer's request to the keeper. It settles messages, asks for more, and renews the consumer's lease. A consumer repeats a request
@@ -15,6 +17,7 @@ import java.util.List;
  * @param lastGrant the number of the last grant that the consumer has received; 0 at first
  * @param room how many more messages it wants
  * @param unused granted messages that the client has not seen, which return without a trace
+ * @param commit if set, the settlements wait for the outcome of this transaction
  */
 public record Sync(
         String consumer,
@@ -27,7 +30,23 @@ public record Sync(
         long lastGrant,
         int room,
         List<Settlement> settlements,
-        List<Span> unused) {
+        List<Span> unused,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CommitId commit) {
+
+    public Sync(
+            String consumer,
+            String process,
+            long number,
+            Step step,
+            boolean listens,
+            boolean exclusive,
+            int priority,
+            long lastGrant,
+            int room,
+            List<Settlement> settlements,
+            List<Span> unused) {
+        this(consumer, process, number, step, listens, exclusive, priority, lastGrant, room, settlements, unused, null);
+    }
 
     /** The most messages in one grant. */
     public static final int GRANT_MAX = 500;

@@ -14,6 +14,7 @@ import akkord.protocol.partition.LogFolders;
 import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.client.Client;
+import akkord.protocol.services.queue.durable.CommitWork;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -36,6 +38,7 @@ public record BrokerContext(
         ControllerAccess controller,
         TopologyAccess topology,
         Supplier<CombinedQueues> queues,
+        Function<CommitWork, CompletionStage<Void>> commit,
         Supplier<Client> ownClient,
         GuardContext guards,
         LogFolders folders,

@@ -1,21 +1,36 @@
 package akkord.protocol.services.broker;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.exchange.Endpoint;
+import akkord.protocol.exchange.Exchange;
 import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.services.broker.core.Destination;
+import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Subscription;
+import akkord.protocol.services.queue.durable.CommitWork;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Holds a transaction in memory, and at the commit stores its messages before it settles. Any thread. */
+/** Holds a transaction in memory, until its commit. Any thread. */
 final class BufferedTransaction implements Transaction {
 
     /** The objects of a message, and of each of its headers. */
@@ -24,7 +39,16 @@ final class BufferedTransaction implements Transaction {
     /** A commit publishes this much at a time, since the queues count each copy in the memory budget again. */
     private static final long WINDOW_BYTES = 1 << 20;
 
-    private record Publish(String exchange, QueueMessage message, List<String> moreKeys) {
+    /**
+     * @param queue if set, the message goes to this queue and is not routed
+     * @param skips the destinations that get no copy
+     */
+    private record Publish(
+            String exchange,
+            @Nullable String queue,
+            QueueMessage message,
+            List<String> moreKeys,
+            Predicate<Endpoint> skips) {
 
         long heapBytes() {
             return message.sizeInBytes()
@@ -35,29 +59,53 @@ final class BufferedTransaction implements Transaction {
     private record Settle(Subscription consumer, List<Long> ids, Outcome outcome) {}
 
     private final HostSession session;
-    private final TopologyCopy topology;
+    private final Broker broker;
     private final MemoryAccount memory;
     private final long bytesMax;
     private List<Publish> publishes = new ArrayList<>(0);
     private List<Settle> settlements = new ArrayList<>(0);
     private long bytes;
+    private volatile boolean isInDoubt;
 
     /** Keeps the commits in order. Never fails. */
     private CompletionStage<?> lastCommit = completedFuture(null);
 
     /** @param memory shared by the connection's transactions */
-    BufferedTransaction(HostSession session, TopologyCopy topology, MemoryAccount memory, long bytesMax) {
+    BufferedTransaction(HostSession session, Broker broker, MemoryAccount memory, long bytesMax) {
         this.session = session;
-        this.topology = topology;
+        this.broker = broker;
         this.memory = memory;
         this.bytesMax = bytesMax;
     }
 
     @Override
-    public synchronized void publish(String exchange, QueueMessage message, List<String> moreKeys) {
-        if (topology.hasLease()) session.check(exchange, message, moreKeys);
-        else session.checkMessage(exchange, message, moreKeys);
-        Publish publish = new Publish(exchange, message, List.copyOf(moreKeys));
+    public void publish(String exchange, QueueMessage message, List<String> moreKeys) {
+        add(new Publish(exchange, null, message, List.copyOf(moreKeys), to -> false));
+    }
+
+    @Override
+    public void publishBesideTopic(String exchange, QueueMessage message) {
+        add(new Publish(exchange, null, message, List.of(), Endpoint.topic(exchange)::equals));
+    }
+
+    @Override
+    public void publishToQueue(String queue, QueueMessage message) {
+        add(new Publish(Exchange.DEFAULT, queue, message, List.of(), to -> false));
+    }
+
+    @Override
+    public boolean isInDoubt() {
+        return isInDoubt;
+    }
+
+    private void check(Publish publish, boolean looksUpExchange) {
+        if (publish.queue != null) session.checkForQueue(publish.queue, publish.message);
+        else if (looksUpExchange) session.check(publish.exchange, publish.message, publish.moreKeys);
+        else session.checkMessage(publish.exchange, publish.message, publish.moreKeys);
+    }
+
+    private synchronized void add(Publish publish) {
+        check(publish, broker.topology.hasLease());
         long more = publish.heapBytes();
         if (bytes + more > bytesMax)
             throw new RefusedException(
@@ -83,12 +131,11 @@ final class BufferedTransaction implements Transaction {
         long held = clear();
         memory.clientTransferred(held);
         CompletionStage<List<Routed>> committed = lastCommit
-                .thenCompose(earlier -> topology.whenCurrent(() -> {
-                    for (Publish each : toPublish) session.check(each.exchange, each.message, each.moreKeys);
-                    return publishRest(toPublish, new ArrayList<>(toPublish.size()));
-                }))
-                .whenComplete((routed, failure) -> memory.release(held))
-                .thenCompose(routed -> settleAll(toSettle).thenApply(settled -> routed));
+                .thenCompose(earlier -> {
+                    isInDoubt = false;
+                    return broker.topology.whenCurrent(() -> new Commit(toPublish, toSettle).run());
+                })
+                .whenComplete((routed, failure) -> memory.release(held));
         lastCommit = committed.handle((routed, failure) -> null);
         return committed;
     }
@@ -106,26 +153,106 @@ final class BufferedTransaction implements Transaction {
         return held;
     }
 
-    /** @param routed the outcomes so far */
-    private CompletionStage<List<Routed>> publishRest(List<Publish> all, List<Routed> routed) {
-        if (routed.size() == all.size()) return completedFuture(routed);
-        List<CompletableFuture<Routed>> window = new ArrayList<>();
-        long windowBytes = 0;
-        for (int index = routed.size(); index < all.size() && windowBytes < WINDOW_BYTES; index++) {
-            Publish next = all.get(index);
-            windowBytes += next.heapBytes();
-            window.add(
-                    session.publish(next.exchange, next.message, next.moreKeys).toCompletableFuture());
-        }
-        return CompletableFuture.allOf(window.toArray(CompletableFuture[]::new)).thenCompose(done -> {
-            window.forEach(each -> routed.add(each.join()));
-            return publishRest(all, routed);
-        });
-    }
+    /** Splits the transaction into the part that is atomic and the rest, and carries both out. */
+    private final class Commit {
 
-    private static CompletionStage<?> settleAll(List<Settle> all) {
-        return CompletableFuture.allOf(all.stream()
-                .map(each -> each.consumer.settle(each.ids, each.outcome).toCompletableFuture())
-                .toArray(CompletableFuture[]::new));
+        private final List<Publish> publishes;
+        private final List<Settle> otherSettlements = new ArrayList<>(0);
+        private final CommitWork work = new CommitWork();
+
+        /** For each publish, its destinations in {@link #work}. */
+        private final List<Set<Endpoint>> inWork = new ArrayList<>();
+
+        private final Map<String, List<QueueMessage>> temporary = new HashMap<>();
+        private final List<Routed> routed = new ArrayList<>();
+        private final boolean isAtomic = broker.context.metadata().image().allows(Feature.QUEUE_COMMITS);
+
+        Commit(List<Publish> publishes, List<Settle> settlements) {
+            this.publishes = publishes;
+            for (Publish each : publishes) check(each, true);
+            for (Publish each : publishes) inWork.add(isAtomic ? plan(each) : Set.of());
+            for (Settle each : settlements)
+                if (!isAtomic || !work.settle(each.consumer, each.ids, each.outcome)) otherSettlements.add(each);
+        }
+
+        CompletionStage<List<Routed>> run() {
+            return checkRest()
+                    .thenCompose(checked -> broker.context.commit().apply(work))
+                    .whenComplete((committed, failure) -> isInDoubt = failure == null || work.mayHaveTakenEffect())
+                    .thenCompose(committed -> publishRest())
+                    .thenCompose(stored ->
+                            all(otherSettlements.stream().map(each -> each.consumer.settle(each.ids, each.outcome))))
+                    .thenApply(settled -> routed);
+        }
+
+        private Set<Endpoint> plan(Publish publish) {
+            if (publish.queue != null)
+                return planQueue(publish.queue, publish.message) ? Set.of(Endpoint.queue(publish.queue)) : Set.of();
+            QueueMessage message = MessageRouting.withExchange(publish.message, publish.exchange);
+            Set<Endpoint> planned = new HashSet<>(2);
+            for (Destination destination :
+                    broker.routing.destinations(session.name(), publish.exchange, message, publish.moreKeys)) {
+                Endpoint to = destination.endpoint();
+                if (publish.skips.test(to)) continue;
+                if (to.kind() == Endpoint.Kind.TOPIC) work.publishToTopic(to.name(), message);
+                else if (QueueName.hasHost(to.name())
+                        || !planQueue(HostQueues.clusterName(session.name(), to.name()), message)) continue;
+                planned.add(to);
+            }
+            return planned;
+        }
+
+        /** True if the queue is durable. */
+        private boolean planQueue(String queue, QueueMessage message) {
+            boolean isDurable = broker.queues.isDurable(queue);
+            if (isDurable) work.publishToQueue(queue, message);
+            else temporary.computeIfAbsent(queue, first -> new ArrayList<>()).add(message);
+            return isDurable;
+        }
+
+        /** An empty settlement shows that the consumer is still there. A queue whose node does not answer fails no commit yet. */
+        private CompletionStage<Void> checkRest() {
+            Stream<CompletionStage<?>> room = temporary.entrySet().stream().map(to -> broker.queues
+                    .checkRoom(to.getKey(), to.getValue())
+                    .exceptionallyCompose(failure -> BrokerFailure.of(failure).kind() == BrokerFailure.Kind.FULL
+                            ? failedFuture(failure)
+                            : completedFuture(null)));
+            Stream<CompletionStage<?>> consumers = otherSettlements.stream()
+                    .map(Settle::consumer)
+                    .distinct()
+                    .map(consumer -> consumer.settle(List.of(), Outcome.ACK));
+            return isAtomic ? all(Stream.concat(room, consumers)) : completedFuture(null);
+        }
+
+        private CompletionStage<Void> publishRest() {
+            List<CompletableFuture<Routed>> window = new ArrayList<>();
+            long windowBytes = 0;
+            for (int index = routed.size(); index < publishes.size() && windowBytes < WINDOW_BYTES; index++) {
+                windowBytes += publishes.get(index).heapBytes();
+                window.add(publishRest(publishes.get(index), inWork.get(index)).toCompletableFuture());
+            }
+            if (window.isEmpty()) return completedFuture(null);
+            return CompletableFuture.allOf(window.toArray(CompletableFuture[]::new))
+                    .thenCompose(done -> {
+                        window.forEach(each -> routed.add(each.join()));
+                        return publishRest();
+                    });
+        }
+
+        private CompletionStage<Routed> publishRest(Publish publish, Set<Endpoint> stored) {
+            CompletionStage<Routed> rest;
+            if (publish.queue == null)
+                rest = session.store(
+                        publish.exchange, publish.message, publish.moreKeys, publish.skips.or(stored::contains));
+            else if (stored.isEmpty())
+                rest = MessageRouting.outcome(broker.queues.publish(publish.queue, List.of(publish.message)));
+            else rest = completedFuture(Routed.STORED);
+            return session.count(publish.message, rest.thenApply(others -> stored.isEmpty() ? others : Routed.STORED));
+        }
+
+        private static CompletionStage<Void> all(Stream<CompletionStage<?>> stages) {
+            return CompletableFuture.allOf(
+                    stages.map(CompletionStage::toCompletableFuture).toArray(CompletableFuture[]::new));
+        }
     }
 }

@@ -80,10 +80,7 @@ final class HostSession implements VirtualHost {
     public CompletionStage<Routed> publish(String exchange, QueueMessage message, List<String> moreKeys) {
         return broker.topology.whenCurrent(() -> {
             check(exchange, message, moreKeys);
-            published.increment();
-            CompletionStage<Void> allowed = guard.use(QuotaKind.PRODUCER_BYTE_RATE, message::sizeInBytes);
-            return store(exchange, message, moreKeys, to -> false)
-                    .thenCombine(allowed, (routed, paused) -> counted(routed));
+            return count(message, store(exchange, message, moreKeys, to -> false));
         });
     }
 
@@ -98,7 +95,7 @@ final class HostSession implements VirtualHost {
 
     @Override
     public Transaction transaction() {
-        return new BufferedTransaction(this, broker.topology, buffered, broker.settings.transactionBytesMax());
+        return new BufferedTransaction(this, broker, buffered, broker.settings.transactionBytesMax());
     }
 
     @Override
@@ -117,6 +114,16 @@ final class HostSession implements VirtualHost {
     /** As {@link #check}, without looking up the exchange. */
     void checkMessage(String exchange, QueueMessage message, List<String> moreKeys) {
         if (guard.isRestricted()) requireWrite(exchange, message, moreKeys);
+        checkContent(message);
+    }
+
+    /** As {@link #check}, for a queue by its name in the cluster. */
+    void checkForQueue(String queue, QueueMessage message) {
+        guard.require("Publish", WRITE, queue);
+        checkContent(message);
+    }
+
+    private void checkContent(QueueMessage message) {
         broker.context.durable().checkSize(message.body().size(), message.sizeInBytes());
         MessageHeaders.problem(message.headers()).ifPresent(problem -> {
             throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
@@ -151,7 +158,14 @@ final class HostSession implements VirtualHost {
         else connection.unblocked();
     }
 
-    private CompletionStage<Routed> store(
+    /** Counts a publish in the metrics and the client's quota. Completes when it is stored and the quota allows more. */
+    CompletionStage<Routed> count(QueueMessage message, CompletionStage<Routed> stored) {
+        published.increment();
+        return stored.thenCombine(
+                guard.use(QuotaKind.PRODUCER_BYTE_RATE, message::sizeInBytes), (routed, paused) -> counted(routed));
+    }
+
+    CompletionStage<Routed> store(
             String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
         return pacer.add(message, () -> broker.routing.route(host, exchange, message, moreKeys, skips))
                 .thenCompose(MessageRouting::all);

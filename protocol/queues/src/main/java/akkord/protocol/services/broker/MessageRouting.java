@@ -142,13 +142,7 @@ final class MessageRouting {
             BiFunction<Destination, QueueMessage, CompletionStage<Void>> write) {
         QueueMessage message = withExchange(sent, exchange);
         MetadataImage image = context.metadata().image();
-        List<String> keys = new ArrayList<>(1 + moreKeys.size());
-        keys.add(message.key() == null ? "" : message.key().toStringUtf8());
-        keys.addAll(moreKeys);
-        Supplier<Map<String, @Nullable Object>> headers =
-                Suppliers.memoize(() -> MessageFields.of(message.headers()).headers());
-        Set<Destination> destinations = topology.read(
-                router -> router.route(host, exchange, keys, headers, instance -> instance.existsIn(image)));
+        Set<Destination> destinations = destinations(host, exchange, message, moreKeys);
         List<CopyPacer.Copy> copies = new ArrayList<>(destinations.size());
         for (Destination to : destinations)
             if (!skips.test(to.endpoint())) copies.add(() -> outcome(write.apply(to, message)));
@@ -159,6 +153,18 @@ final class MessageRouting {
                 image.topic(exchange).ifPresent(topic -> copies.add(() -> appendForSubscribers(topic, message)));
         }
         return copies;
+    }
+
+    /** @param message a result of {@link #withExchange} */
+    Set<Destination> destinations(String host, String exchange, QueueMessage message, List<String> moreKeys) {
+        MetadataImage image = context.metadata().image();
+        List<String> keys = new ArrayList<>(1 + moreKeys.size());
+        keys.add(message.key() == null ? "" : message.key().toStringUtf8());
+        keys.addAll(moreKeys);
+        Supplier<Map<String, @Nullable Object>> headers =
+                Suppliers.memoize(() -> MessageFields.of(message.headers()).headers());
+        return topology.read(
+                router -> router.route(host, exchange, keys, headers, instance -> instance.existsIn(image)));
     }
 
     /**
@@ -237,7 +243,7 @@ final class MessageRouting {
     }
 
     /** A destination that has been deleted is no failure. */
-    private static CompletableFuture<Routed> outcome(CompletionStage<Void> written) {
+    static CompletableFuture<Routed> outcome(CompletionStage<Void> written) {
         return written.handle((done, failure) -> {
                     if (failure == null) return Routed.STORED;
                     if (CallFailure.of(failure).code() == Status.Code.NOT_FOUND) return Routed.UNROUTABLE;
@@ -246,7 +252,7 @@ final class MessageRouting {
                 .toCompletableFuture();
     }
 
-    private static QueueMessage withExchange(QueueMessage message, String exchange) {
+    static QueueMessage withExchange(QueueMessage message, String exchange) {
         boolean hasHeader = false;
         for (RecordHeader header : message.headers()) hasHeader |= header.name().equals(EXCHANGE_HEADER);
         if (exchange.isEmpty() && !hasHeader) return message;

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletionStage;
  * Holds publishes and settlements in the node's memory, counted in its budget, until the commit. After a commit or rollback it is empty,
  * and can be used again at once. Closing the {@link VirtualHost} rolls it back. Any thread.
  *
- * <p>A commit stores the messages, and settles only when all are stored. If the node dies during a commit, any part of the messages may
- * be stored, and the unsettled deliveries come again: work can be repeated, but is never lost.
+ * <p>A commit's messages for durable queues and bound topics, and its settlements in durable queues, take effect together or not at all,
+ * through any failure. Temporary queues are checked before that, and get their part afterwards. Below feature level 5 a commit stores
+ * the messages and then settles, so a failure can repeat work.
  */
 public interface Transaction {
 
@@ -23,14 +24,22 @@ public interface Transaction {
      */
     void publish(String exchange, QueueMessage message, List<String> moreKeys);
 
+    /** As {@link #publish}, in the way of {@link VirtualHost#publishBesideTopic}. */
+    void publishBesideTopic(String exchange, QueueMessage message);
+
+    /** As {@link #publish}, for a queue by its name in the cluster, whatever the message's key is. */
+    void publishToQueue(String queue, QueueMessage message);
+
     /** Adds a settlement. Until the commit the consumer still holds the messages, and they count against its prefetch. */
     void settle(Subscription consumer, List<Long> ids, Outcome outcome);
 
     /**
-     * @return the outcome of each publish, in their order. If a publish fails, nothing is settled, and the consumers still hold their
-     *     messages
+     * @return the outcome of each publish, in their order. After a failure, see {@link #isInDoubt}
      */
     CompletionStage<List<Routed>> commit();
+
+    /** Whether the last commit, which has failed, may have taken effect. If not, the consumers still hold their messages. */
+    boolean isInDoubt();
 
     /** Forgets the publishes and settlements. The consumers still hold their messages. */
     void rollback();

@@ -35,4 +35,9 @@ public interface Subscription {
      * door, so their deliveries do not count as failed.
      */
     CompletionStage<Void> closeAndRelease();
+
+    /** The consumer without the checks of rights in front of it. For the node's own commits. */
+    default Subscription unguarded() {
+        return this;
+    }
 }

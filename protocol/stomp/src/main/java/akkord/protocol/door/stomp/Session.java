@@ -11,23 +11,28 @@ import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.subscription.SubscriptionContext;
 import akkord.protocol.door.stomp.subscription.Subscriptions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.MessageHeaders;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A logged-in connection: turns each frame into the steps that carry it out. Event loop only. */
 final class Session {
 
     private final SubscriptionContext context;
+    private final MetadataCache metadata;
     private final Sender sender;
     private final Subscriptions subscriptions;
     private final Transactions transactions;
 
     Session(SubscriptionContext context, String user, MetadataCache metadata, long transactionBytesMax) {
         this.context = context;
+        this.metadata = metadata;
         sender = new Sender(
                 context.declarations(),
                 user,
@@ -68,24 +73,29 @@ final class Session {
 
     /** @param sendsReceipt false in a transaction, whose COMMIT has the receipt; an error still names it */
     private List<Step> send(Frame frame, @Nullable String receipt, boolean sendsReceipt) {
+        List<Step> steps = openReplyQueue(frame, receipt);
+        steps.add(new Step(receipt, sendsReceipt, frame.heapBytes(), false, () -> sender.send(frame, replyTo(frame))));
+        return steps;
+    }
+
+    /** The step that opens the frame's {@code /temp-queue/}, if it needs one. */
+    private List<Step> openReplyQueue(Frame frame, @Nullable String receipt) {
+        List<Step> steps = new ArrayList<>(2);
         String replyTo = frame.header(MessageHeaders.REPLY_TO);
-        if (replyTo == null || !replyTo.startsWith(Destination.TEMP_QUEUE))
-            return List.of(new Step(receipt, sendsReceipt, frame.heapBytes(), false, () -> sender.send(frame, null)));
-        Step send = new Step(
-                receipt,
-                sendsReceipt,
-                frame.heapBytes(),
-                false,
-                () -> sender.send(frame, subscriptions.replyQueue(replyTo)));
-        if (subscriptions.replyQueue(replyTo) != null) return List.of(send);
         // An earlier frame of the same transaction may have opened the queue by then.
-        Step open = new Step(
-                receipt,
-                false,
-                0,
-                true,
-                () -> subscriptions.replyQueue(replyTo) == null ? subscriptions.openReplyQueue(replyTo) : done());
-        return List.of(open, send);
+        if (replyTo != null && replyTo.startsWith(Destination.TEMP_QUEUE) && replyTo(frame) == null)
+            steps.add(new Step(
+                    receipt,
+                    false,
+                    0,
+                    true,
+                    () -> replyTo(frame) == null ? subscriptions.openReplyQueue(replyTo) : done()));
+        return steps;
+    }
+
+    private @Nullable String replyTo(Frame frame) {
+        String replyTo = frame.header(MessageHeaders.REPLY_TO);
+        return replyTo == null ? null : subscriptions.replyQueue(replyTo);
     }
 
     private Step acknowledge(Frame frame, @Nullable String receipt, boolean sendsReceipt) {
@@ -97,17 +107,43 @@ final class Session {
         return List.of(atOnce(frame.header("receipt"), () -> transactions.add(frame)));
     }
 
-    /** The acknowledgements wait until all messages are stored, so a failure in between repeats work but loses none. */
+    /**
+     * The messages and acknowledgements of queues are one commit of the node. Messages for topics come before it and acknowledgements of
+     * topics after it, so a failure in between repeats work but loses none.
+     */
     private List<Step> commit(List<Frame> frames, @Nullable String receipt) {
         List<Frame> acknowledgements = frames.stream()
                 .filter(frame -> frame.command() == Command.ACK || frame.command() == Command.NACK)
                 .toList();
         subscriptions.checkAcknowledgements(acknowledgements);
+        boolean isAtomic = metadata.image().allows(Feature.QUEUE_COMMITS);
+        List<Frame> sends =
+                frames.stream().filter(frame -> frame.command() == Command.SEND).toList();
+        Map<Boolean, List<Frame>> byQueue = acknowledgements.stream()
+                .collect(Collectors.partitioningBy(frame -> isAtomic && subscriptions.isOfQueue(frame)));
+        List<Frame> ofQueues = byQueue.getOrDefault(true, List.of());
         List<Step> steps = new ArrayList<>();
-        for (Frame frame : frames) if (frame.command() == Command.SEND) steps.addAll(send(frame, receipt, false));
-        if (!acknowledgements.isEmpty()) steps.add(new Step(receipt, false, 0, true, Session::done));
-        for (Frame frame : acknowledgements) steps.add(acknowledge(frame, receipt, false));
+        for (Frame frame : sends) steps.addAll(isAtomic ? prepare(frame, receipt) : send(frame, receipt, false));
+        boolean commits = isAtomic && (!ofQueues.isEmpty() || sends.stream().anyMatch(Sender::mayReachQueue));
+        steps.add(new Step(
+                receipt,
+                false,
+                0,
+                true,
+                () -> !commits
+                        ? done()
+                        : sender.commit(work -> {
+                            for (Frame frame : sends) sender.addTo(work, frame, replyTo(frame));
+                            for (Frame frame : ofQueues) subscriptions.acknowledgeIn(work, frame);
+                        })));
+        for (Frame frame : byQueue.getOrDefault(false, List.of())) steps.add(acknowledge(frame, receipt, false));
         steps.add(atOnce(receipt, () -> transactions.release(frames)));
+        return steps;
+    }
+
+    private List<Step> prepare(Frame send, @Nullable String receipt) {
+        List<Step> steps = openReplyQueue(send, receipt);
+        steps.add(new Step(receipt, false, send.heapBytes(), false, () -> sender.prepare(send, replyTo(send))));
         return steps;
     }
 

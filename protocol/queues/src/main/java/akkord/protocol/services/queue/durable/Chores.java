@@ -5,7 +5,9 @@ import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.CopyId;
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.KeeperChores;
+import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.services.queue.DeadLetter;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -19,7 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies dead letters and deletes unused queues, for the keepers on this node. */
 record Chores(
-        DurableContext context, QueueCatalog catalog, KeeperCalls keepers, MessageReader reader, LetterWriter letters)
+        DurableContext context,
+        QueueCatalog catalog,
+        KeeperCalls keepers,
+        MessageReader reader,
+        LetterWriter letters,
+        Commits commits)
         implements KeeperChores {
 
     @Override
@@ -38,6 +45,12 @@ record Chores(
     @Override
     public CompletionStage<?> catchUp(TopicId queue) {
         return keepers.catchUp(catalog.require(queue));
+    }
+
+    @Override
+    public CompletionStage<?> resolve(TopicId queue, CommitId commit) {
+        return commits.outcome(commit).thenCompose(isCommitted -> context.keepers()
+                .ask(queue, new KeeperRequest.Resolve(commit, isCommitted)));
     }
 
     @Override

@@ -5,6 +5,7 @@ import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.DurableSettings;
@@ -35,6 +36,7 @@ public record DurableContext(
         TopicCreation creation,
         Fetch fetch,
         Function<ProduceRequest, CompletionStage<ProduceResponse>> produce,
+        Transactions transactions,
         MemoryBudget memory,
         BackupHolds backups,
         BooleanSupplier isStopping,

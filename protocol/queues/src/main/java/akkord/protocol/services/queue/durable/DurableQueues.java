@@ -1,5 +1,7 @@
 package akkord.protocol.services.queue.durable;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.metadata.MetadataImage;
@@ -32,6 +34,7 @@ public final class DurableQueues {
     final QueueWriter writer;
     final LetterWriter letters;
     final BiConsumer<QueueInfo, QueueMessage> refused;
+    private final Commits commits;
     private final LedQueues led;
     private final Set<DurableSubscription> subscriptions = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isFollowing = new AtomicBoolean();
@@ -46,6 +49,7 @@ public final class DurableQueues {
         keepers = new KeeperCalls(context, reader);
         writer = new QueueWriter(context, keepers);
         letters = new LetterWriter(catalog, writer, exchanges);
+        commits = new Commits(context, catalog, keepers, writer);
         led = new LedQueues(context);
     }
 
@@ -55,7 +59,12 @@ public final class DurableQueues {
     }
 
     public KeeperChores chores() {
-        return new Chores(context, catalog, keepers, reader, letters);
+        return new Chores(context, catalog, keepers, reader, letters, commits);
+    }
+
+    /** Stores the messages and applies the settlements, all or none. Checks no rights, and needs {@link Feature#QUEUE_COMMITS}. */
+    public CompletionStage<Void> commit(CommitWork work) {
+        return completedFuture(work).thenCompose(commits::commit);
     }
 
     /** Called after every change of the metadata. Does not block, and handles changes that come quickly together. */

@@ -8,6 +8,7 @@ import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.consumer.ConsumerCore;
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.queue.keeper.Offer;
@@ -98,9 +99,23 @@ final class DurableSubscription implements Subscription {
 
     @Override
     public CompletionStage<Void> settle(List<Long> ids, Outcome outcome) {
+        return settle(ids, outcome, null);
+    }
+
+    StoredQueue queue() {
+        return queue;
+    }
+
+    /** After the keeper has learned that a commit was aborted. */
+    void holdAgain(List<Long> ids) {
+        run(() -> core.holdAgain(ids));
+    }
+
+    /** @param commit if set, the keeper only notes the settlement, until it learns the outcome of this transaction */
+    CompletionStage<Void> settle(List<Long> ids, Outcome outcome, @Nullable CommitId commit) {
         List<Long> offsets = List.copyOf(ids);
         return call(done -> {
-                    if (!core.settle(offsets, outcome, done))
+                    if (!core.settle(offsets, outcome, commit, done))
                         done.completeExceptionally(new RefusedException(
                                 ErrorCode.INVALID_RECORD_STATE,
                                 "the consumer does not hold each of these messages of \"" + queue.name()

@@ -1,5 +1,7 @@
 package akkord.protocol.services.queue.durable;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.queue.QueueCounts;
@@ -8,7 +10,6 @@ import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.time.SteadyTime;
 import io.grpc.Status;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -49,20 +50,21 @@ final class KeeperCalls {
     }
 
     <T> CompletionStage<T> retrying(StoredQueue queue, Supplier<CompletionStage<T>> attempt) {
-        return retrying(
-                queue,
-                attempt,
-                SteadyTime.millis() + context.settings().callTimeout().toMillis());
+        return retrying(() -> attempt.get()
+                .exceptionallyCompose(failure ->
+                        failedFuture(queue.existsIn(context.metadata().image()) ? failure : queue.deleted())));
     }
 
-    private <T> CompletionStage<T> retrying(
-            StoredQueue queue, Supplier<CompletionStage<T>> attempt, long deadlineMillis) {
+    <T> CompletionStage<T> retrying(Supplier<CompletionStage<T>> attempt) {
+        return retrying(
+                attempt, SteadyTime.millis() + context.settings().callTimeout().toMillis());
+    }
+
+    private <T> CompletionStage<T> retrying(Supplier<CompletionStage<T>> attempt, long deadlineMillis) {
         return attempt.get().exceptionallyCompose(failure -> {
-            if (!queue.existsIn(context.metadata().image())) throw queue.deleted();
-            if (!isTransient(failure) || SteadyTime.millis() >= deadlineMillis)
-                return CompletableFuture.failedFuture(failure);
+            if (!isTransient(failure) || SteadyTime.millis() >= deadlineMillis) return failedFuture(failure);
             return context.after(context.settings().retryPause())
-                    .thenCompose(paused -> retrying(queue, attempt, deadlineMillis));
+                    .thenCompose(paused -> retrying(attempt, deadlineMillis));
         });
     }
 }

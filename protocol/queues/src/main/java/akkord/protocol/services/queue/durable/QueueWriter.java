@@ -8,6 +8,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.Feature;
@@ -38,7 +39,7 @@ final class QueueWriter {
     private static final long ELEMENT_BYTES = 200;
 
     /** A record's size in a batch, beside its contents. */
-    private static final long RECORD_BYTES = 16;
+    static final long RECORD_BYTES = 16;
 
     private final DurableContext context;
     private final KeeperCalls keepers;
@@ -150,6 +151,20 @@ final class QueueWriter {
         for (Call call : calls) call.complete(why == null ? null : GrpcStatuses.cause(why));
     }
 
+    /** Fails unless the queue accepts all of the messages now. */
+    CompletionStage<Void> checkRoom(StoredQueue queue, List<QueueMessage> messages) {
+        return room(queue).thenAccept(room -> {
+            if (messages.size() > room.messages || QueueMessage.bodyBytes(messages) > room.bodyBytes) throw full(queue);
+        });
+    }
+
+    private static RefusedException full(StoredQueue queue) {
+        return new RefusedException(
+                Condition.QUEUE_AT_MAXIMUM_LENGTH,
+                "the queue \"" + queue.name() + "\" is full: it takes "
+                        + queue.options().capacityText());
+    }
+
     /** How much more the queue accepts. Other nodes may use the same room at the same time. */
     private CompletionStage<Room> room(StoredQueue queue) {
         QueueOptions options = queue.options();
@@ -175,11 +190,7 @@ final class QueueWriter {
             if (after.messages >= 0 && after.bodyBytes >= 0) {
                 left = after;
                 admitted.add(call);
-            } else
-                call.complete(new RefusedException(
-                        Condition.QUEUE_AT_MAXIMUM_LENGTH,
-                        "the queue \"" + queue.name() + "\" is full: it takes "
-                                + queue.options().capacityText()));
+            } else call.complete(full(queue));
         }
         return admitted;
     }
@@ -187,32 +198,42 @@ final class QueueWriter {
     private CompletionStage<Void> write(StoredQueue queue, List<Call> calls) {
         if (calls.isEmpty()) return CompletableFuture.completedFuture(null);
         if (!queue.existsIn(context.metadata().image())) throw queue.deleted();
-        List<NewRecord> records = new ArrayList<>(calls.size());
-        for (Call call : calls) for (QueueMessage message : call.messages) records.add(record(queue, message));
-        ProduceRequest request = ProduceRequest.newBuilder()
-                .setTopic(queue.topic())
-                .setPartition(0)
-                .setExistingTopic(true)
-                .setTimeoutMs((int) context.settings().callTimeout().toMillis())
-                .addAllRecords(records)
-                .build();
-        return context.produce().apply(request).thenAccept(response -> {
-            if (response.hasError())
-                throw new RefusedException(
-                        ErrorCode.valueOf(response.getError().getReason()),
-                        response.getError().getMessage());
+        ProduceRequest.Builder request =
+                ProduceRequest.newBuilder().setTopic(queue.topic()).setPartition(0);
+        boolean namesCopies = context.metadata().image().allows(Feature.QUEUE_COPIES);
+        for (Call call : calls)
+            for (QueueMessage message : call.messages)
+                request.addRecords(record(
+                        message,
+                        namesCopies ? message.rememberedId().map(queue::header).orElse(null) : null));
+        return send(request).thenAccept(response -> {});
+    }
+
+    /** Writes one batch at once, beside the calls of {@link #append}. */
+    CompletionStage<ProduceResponse> write(ProduceRequest.Builder request, List<QueueMessage> messages) {
+        for (QueueMessage message : messages) request.addRecords(record(message, null));
+        return send(request);
+    }
+
+    private CompletionStage<ProduceResponse> send(ProduceRequest.Builder request) {
+        request.setExistingTopic(true)
+                .setTimeoutMs((int) context.settings().callTimeout().toMillis());
+        return context.produce().apply(request.build()).thenApply(response -> {
+            if (!response.hasError()) return response;
+            throw new RefusedException(
+                    ErrorCode.valueOf(response.getError().getReason()),
+                    response.getError().getMessage());
         });
     }
 
     /** Only the node sets the header of a copy. */
-    private NewRecord record(StoredQueue queue, QueueMessage message) {
+    private static NewRecord record(QueueMessage message, @Nullable RecordHeader ofCopy) {
         NewRecord.Builder record = NewRecord.newBuilder().setValue(message.body());
         ByteString key = message.key();
         if (key != null) record.setKey(key);
         for (RecordHeader header : message.headers())
             if (!header.name().equals(StoredQueue.COPY_HEADER)) record.addHeaders(header(header));
-        if (message.copyId() != null && context.metadata().image().allows(Feature.QUEUE_COPIES))
-            message.rememberedId().ifPresent(id -> record.addHeaders(header(queue.header(id))));
+        if (ofCopy != null) record.addHeaders(header(ofCopy));
         return record.build();
     }
 

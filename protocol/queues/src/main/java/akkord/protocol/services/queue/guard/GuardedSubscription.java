@@ -128,4 +128,9 @@ final class GuardedSubscription implements DeliveryListener, Subscription {
             return refused;
         }
     }
+
+    @Override
+    public Subscription unguarded() {
+        return inner.join();
+    }
 }

@@ -1,5 +1,7 @@
 package akkord.protocol.services.queue.temporary;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
@@ -56,6 +58,15 @@ public final class CombinedQueues implements Queues {
         return QueueConfig.find(metadata.image(), name)
                 .<CompletionStage<Instance>>map(topic -> CompletableFuture.completedFuture(Instance.of(topic.id())))
                 .orElseGet(() -> refused(QueueHost.unknown(name)));
+    }
+
+    /** Fails if the temporary queue of that name would refuse the messages now. Needs {@link Feature#QUEUE_COMMITS}. */
+    public CompletionStage<Void> checkRoom(String name, List<QueueMessage> messages) {
+        return find(name)
+                .thenCompose(found ->
+                        found.filter(queue -> queue.options().rejectsWhenFull()).isEmpty()
+                                ? completedFuture(null)
+                                : temporary.checkRoom(name, messages));
     }
 
     /** Publishes to a bound queue. The caller has checked {@link Instance#existsIn}. */
@@ -135,7 +146,7 @@ public final class CombinedQueues implements Queues {
         return metadata.image().allows(Feature.TEMPORARY_QUEUES) ? temporary : durable;
     }
 
-    private boolean isDurable(String name) {
+    public boolean isDurable(String name) {
         return durable.find(name).toCompletableFuture().join().isPresent();
     }
 

@@ -124,6 +124,11 @@ final class ConnectionAccess implements Queues {
         return publish(name, messages, this::call);
     }
 
+    /** Fails as {@link #publish} would fail now, and stores nothing. */
+    CompletionStage<Void> checkRoom(String name, List<QueueMessage> messages) {
+        return publish(name, messages, (target, request) -> call(target, request.setDryRun(true)));
+    }
+
     /** Fails as for an unknown queue if another queue has the name by now. */
     CompletionStage<Void> publish(String name, Instance queue, List<QueueMessage> messages) {
         return publish(name, messages, (target, request) -> {

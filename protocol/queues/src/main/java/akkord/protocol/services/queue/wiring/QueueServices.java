@@ -10,6 +10,7 @@ import akkord.protocol.grpc.v1.ExchangeAdmin;
 import akkord.protocol.grpc.v1.ExchangeAdminClient;
 import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.QueueFramesPart;
+import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metrics.Family;
 import akkord.protocol.metrics.Reporter;
@@ -122,6 +123,7 @@ public final class QueueServices implements QueueModule {
                 parts.creation,
                 parts.fetch.forMembers(),
                 parts.produce::produceNumbered,
+                parts.collected.get().ownClient().service(Transactions.class),
                 NodeMemory.of(system),
                 BackupHolds.of(system),
                 () -> CoordinatedShutdown.get(system).getShutdownReason().isPresent(),
@@ -150,6 +152,7 @@ public final class QueueServices implements QueueModule {
                 context.controller(),
                 context.exchanges(),
                 () -> temporary.get().open(),
+                work -> durable.get().commit(work),
                 () -> parts.collected.get().ownClient(),
                 parts.guards,
                 context.folders(),

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.QueueMessage;
 import io.grpc.Status;
 import java.util.HashMap;
@@ -60,6 +61,18 @@ final class QueueSender {
                                     : completedFuture(null);
                         },
                         eventLoop);
+    }
+
+    /** Makes sure of the queue as {@link #send} does, for a message that a commit will store. */
+    CompletionStage<?> declare(Destination.Queue to, Frame frame) {
+        QueueOptions options = known.get(to.name());
+        boolean isKnownTemporary = options != null
+                && options.kind() != QueueOptions.Kind.DURABLE
+                && QueueHeaders.applyTo(options, frame).equals(options);
+        if (to.ifMissing() == Destination.IfMissing.DISCARD || isKnownTemporary) return completedFuture(null);
+        CompletableFuture<QueueInfo> declared = declaring.thenCompose(earlier -> declarations.queue(to, frame));
+        declaring = declared.handle((queue, failure) -> null);
+        return declared;
     }
 
     private CompletionStage<Void> declareAndPublish(Destination.Queue to, Frame frame, QueueMessage message) {

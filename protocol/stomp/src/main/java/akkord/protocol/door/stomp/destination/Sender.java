@@ -1,6 +1,5 @@
 package akkord.protocol.door.stomp.destination;
 
-import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.memory.MemoryBudget;
@@ -9,6 +8,7 @@ import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.UserIds;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueMessage;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -16,6 +16,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the messages of one connection's SEND frames. Event loop only. */
@@ -51,17 +52,13 @@ public final class Sender {
      */
     public CompletionStage<?> send(Frame frame, @Nullable String replyTo) {
         Destination destination = destination(frame);
-        List<RecordHeader> headers = HeaderMapping.toRecord(frame, destination, replyTo);
-        String keyText = key(destination, frame);
-        ByteString key = keyText == null ? null : ByteString.copyFromUtf8(keyText);
-        QueueMessage message = new QueueMessage(key, frame.body(), headers);
+        QueueMessage message = message(destination, frame, replyTo);
         if (destination instanceof Destination.Queue queue) return queues.send(queue, frame, message);
         if (destination instanceof Destination.InExchange to)
             return host.call(opened -> opened.publish(to.exchange(), message));
 
-        OptionalInt partition = destination instanceof Destination.Log ? partition(frame) : OptionalInt.empty();
-        CompletionStage<Void> written =
-                topics.send((Destination.InTopic) destination, partition, message.record(), frame.heapBytes());
+        CompletionStage<Void> written = toTopic(destination, frame, message);
+
         return destination instanceof Destination.Routed routed
                 ? written.thenCombine(toBindings(routed, message), (stored, copies) -> stored)
                 : written;
@@ -74,6 +71,55 @@ public final class Sender {
         if (claimed != null && !claimed.equals(user) && !(destination instanceof Destination.Log))
             throw send.wrong(UserIds.HEADER, "the connection's user, " + StompException.quoted(user));
         return destination;
+    }
+
+    public static boolean mayReachQueue(Frame send) {
+        return !(Destination.parse(send.required("destination")) instanceof Destination.Log);
+    }
+
+    /** The part of a transaction's {@link #send} that comes before its commit: declares the queue, or writes to the topic. */
+    public CompletionStage<?> prepare(Frame frame, @Nullable String replyTo) {
+        Destination destination = destination(frame);
+        if (destination instanceof Destination.Queue queue) return queues.declare(queue, frame);
+        if (destination instanceof Destination.InExchange) return CompletableFuture.completedFuture(null);
+        return toTopic(destination, frame, message(destination, frame, replyTo));
+    }
+
+    /** The part of a transaction's {@link #send} that is in its commit. */
+    public void addTo(Transaction work, Frame frame, @Nullable String replyTo) {
+        Destination destination = destination(frame);
+        QueueMessage message = message(destination, frame, replyTo);
+        if (destination instanceof Destination.Queue queue) work.publishToQueue(queue.name(), message);
+        else if (destination instanceof Destination.InExchange to) work.publish(to.exchange(), message, List.of());
+        else if (destination instanceof Destination.Routed routed) work.publishBesideTopic(routed.topic(), message);
+    }
+
+    /** @param fill called on the event loop */
+    public CompletionStage<?> commit(Consumer<Transaction> fill) {
+        return host.call(opened -> {
+            Transaction work = opened.transaction();
+            try {
+                fill.accept(work);
+            } catch (RuntimeException refused) {
+                work.rollback();
+                return CompletableFuture.failedFuture(refused);
+            }
+            return work.commit();
+        });
+    }
+
+    private static QueueMessage message(Destination destination, Frame frame, @Nullable String replyTo) {
+        String key = key(destination, frame);
+        return new QueueMessage(
+                key == null ? null : ByteString.copyFromUtf8(key),
+                frame.body(),
+                HeaderMapping.toRecord(frame, destination, replyTo));
+    }
+
+    private CompletionStage<Void> toTopic(Destination destination, Frame frame, QueueMessage message) {
+
+        OptionalInt partition = destination instanceof Destination.Log ? partition(frame) : OptionalInt.empty();
+        return topics.send((Destination.InTopic) destination, partition, message.record(), frame.heapBytes());
     }
 
     /** A cluster whose feature level is too low has no bindings. */

@@ -7,6 +7,7 @@ import akkord.protocol.door.stomp.frame.FrameEncoder;
 import akkord.protocol.door.stomp.frame.FrameWriter;
 import akkord.protocol.door.stomp.frame.Version;
 import akkord.protocol.queue.Outcome;
+import akkord.protocol.services.exchange.Transaction;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.util.ArrayList;
@@ -135,13 +136,26 @@ final class OpenSubscription {
 
     /** Settles a delivery that the subscription {@link #holds}. */
     CompletionStage<?> settle(long delivery, Outcome outcome) {
+        return feed.settle(remove(delivery), outcome);
+    }
+
+    boolean isOfQueue() {
+        return feed instanceof QueueFeed;
+    }
+
+    /** As {@link #settle}, if the subscription {@link #isOfQueue}. */
+    void settleIn(Transaction work, long delivery, Outcome outcome) {
+        ((QueueFeed) feed).settleIn(work, remove(delivery), outcome);
+    }
+
+    private List<Position> remove(long delivery) {
         List<Position> positions = new ArrayList<>(1);
         if (terms.ackMode() == AckMode.CLIENT)
             while (unacknowledged.firstKey() < delivery)
                 positions.add(unacknowledged.pollFirstEntry().getValue());
         positions.add(Objects.requireNonNull(unacknowledged.remove(delivery)));
         context.memory().release(ENTRY_BYTES * positions.size());
-        return feed.settle(positions, outcome);
+        return positions;
     }
 
     /** Closes once the socket has taken the written messages, so that none of them is both acknowledged automatically and requeued. */

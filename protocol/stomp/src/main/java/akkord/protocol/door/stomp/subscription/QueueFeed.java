@@ -3,6 +3,7 @@ package akkord.protocol.door.stomp.subscription;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.queue.Outcome;
+import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryBuffer;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -74,6 +75,13 @@ final class QueueFeed implements Feed {
         List<Long> ids = new ArrayList<>(positions.size());
         for (Position position : positions) ids.add(position.offset());
         return Objects.requireNonNull(consumer).settle(ids, outcome);
+    }
+
+    void settleIn(Transaction work, List<Position> positions, Outcome outcome) {
+        work.settle(
+                Objects.requireNonNull(consumer),
+                positions.stream().map(Position::offset).toList(),
+                outcome);
     }
 
     /** Messages that the client has never seen are released, so that they do not count towards the delivery limit. */

@@ -9,6 +9,7 @@ import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.frame.Version;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
 import com.google.common.primitives.Longs;
@@ -194,6 +195,18 @@ public final class Subscriptions {
         Held held = held(frame);
         wake(held.subscription());
         return held.subscription().settle(held.delivery(), held.outcome());
+    }
+
+    /** Whether the ACK or NACK is for a message of a queue, and not of a topic. */
+    public boolean isOfQueue(Frame frame) {
+        return held(frame).subscription().isOfQueue();
+    }
+
+    /** Adds an ACK or NACK that {@link #isOfQueue} to a commit. */
+    public void acknowledgeIn(Transaction work, Frame frame) {
+        Held held = held(frame);
+        wake(held.subscription());
+        held.subscription().settleIn(work, held.delivery(), held.outcome());
     }
 
     /** A message id is the session, the subscription's number and the delivery's number. */

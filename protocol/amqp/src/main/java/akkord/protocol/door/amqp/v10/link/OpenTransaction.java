@@ -71,7 +71,7 @@ final class OpenTransaction {
     }
 
     /**
-     * Fails with {@code transaction:rollback} only if nothing was stored. If a part may have been, it fails with an error that closes the
+     * Fails with {@code transaction:rollback} only if nothing was stored. If the outcome is unknown, it fails with an error that closes the
      * connection, which leaves the transaction in doubt for the client.
      */
     CompletionStage<?> commit() {
@@ -85,7 +85,9 @@ final class OpenTransaction {
                         (routed, failure) -> {
                             settlements.forEach((consumer, sent) -> consumer.endCommit(sent, failure == null));
                             if (failure == null) return routed;
-                            throw isOnlyMessageRefused(failure) ? rolledBack(failure) : inDoubt(failure);
+                            throw !work.isInDoubt() || isOnlyMessageRefused(failure)
+                                    ? rolledBack(failure)
+                                    : inDoubt(failure);
                         },
                         loop::execute);
     }
@@ -103,7 +105,7 @@ final class OpenTransaction {
     private static AmqpException inDoubt(Throwable reason) {
         return new AmqpException(
                 ConnectionError.CONNECTION_FORCED,
-                "the commit has failed, and may have stored some of its messages: "
+                "the outcome of the commit is unknown: "
                         + AmqpException.of(reason).getMessage());
     }
 }

@@ -1,0 +1,4 @@
+package akkord.protocol.queue.keeper;
+
+/** The transaction whose outcome decides whether some settlements count. Its coordinator knows the outcome by these three. */
+public record CommitId(String transactionalId, long producerId, short epoch) {}
