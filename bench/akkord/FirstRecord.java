@@ -1,8 +1,9 @@
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProducerMethods;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import com.google.protobuf.ByteString;
@@ -68,13 +69,13 @@ public final class FirstRecord {
                 .build();
         try (AkkordClient client = new AkkordClient(server, Duration.ofSeconds(60))) {
             try {
-                client.call(Methods.PRODUCE, request);
+                client.call(ProducerMethods.PRODUCE, request);
             } catch (ServerRefusedException refused) {
                 if (refused.code() != Status.Code.NOT_FOUND) return false;
                 client.call(
-                        Methods.CREATE_TOPIC,
+                        TopicsMethods.CREATE,
                         CreateTopicRequest.newBuilder().setName(topic).setPartitions(1).build());
-                client.call(Methods.PRODUCE, request);
+                client.call(ProducerMethods.PRODUCE, request);
             }
             return true;
         } catch (ServerRefusedException notYet) {

@@ -9,10 +9,10 @@ import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
 import akkord.sharding.client.BatchStream;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ProduceStream;
 import akkord.sharding.client.RequestStream;
 import akkord.sharding.client.ServerAddress;
@@ -58,7 +58,7 @@ public final class Load {
 
     private static void create(AkkordClient client, String topic, int partitions) throws InterruptedException {
         client.call(
-                Methods.CREATE_TOPIC,
+                TopicsMethods.CREATE,
                 CreateTopicRequest.newBuilder().setName(topic).setPartitions(partitions).build());
     }
 
@@ -105,7 +105,7 @@ public final class Load {
             throws InterruptedException {
         FetchRequest.Builder request = FetchRequest.newBuilder().setUntilEnd(true).setMaxBytes(1 << 20);
         for (PartitionDescription partition : client.call(
-                        Methods.DESCRIBE_TOPIC,
+                        TopicsMethods.DESCRIBE,
                         DescribeTopicRequest.newBuilder().setName(topic).build())
                 .getTopic()
                 .getPartitionsList())

@@ -1,4 +1,5 @@
 import akkord.protocol.grpc.v1.BalanceLoad;
+import akkord.protocol.grpc.v1.BalanceMethods;
 import akkord.protocol.grpc.v1.BalanceNode;
 import akkord.protocol.grpc.v1.BalancePlan;
 import akkord.protocol.grpc.v1.DescribeBalanceRequest;
@@ -6,7 +7,6 @@ import akkord.protocol.grpc.v1.DrainNodeRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.UndrainNodeRequest;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BalanceMethods;
 import akkord.sharding.client.ServerAddress;
 import java.time.Duration;
 import java.util.Locale;

@@ -10,10 +10,10 @@ import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorRow;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.node.Node;
 import akkord.sharding.settings.ConfigLayers;
@@ -51,12 +51,12 @@ public final class RemoteSegments {
         CompletableFuture<ActorSystem<?>> system = new CompletableFuture<>();
         Node node = start(Path.of(args[0]), system);
         try (AkkordClient client = new AkkordClient(new ServerAddress("127.0.0.1", node.grpcPort()), Duration.ofMinutes(2))) {
-            client.call(Methods.CREATE_TOPIC, CreateTopicRequest.newBuilder().setName(TOPIC).setPartitions(partitions).setReplicationFactor(1).putConfig("retention.ms", "-1").build());
+            client.call(TopicsMethods.CREATE, CreateTopicRequest.newBuilder().setName(TOPIC).setPartitions(partitions).setReplicationFactor(1).putConfig("retention.ms", "-1").build());
             long before = liveMib();
             Catalogs catalogs = new CatalogLink(system.join(), Duration.ofMinutes(1), Set::of);
             TierKey key = new TierKey("", TopicId.parse(describe(client).getId()), 1, 0);
             for (int partition = 0; partition < partitions; partition++) fill(catalogs, key.withPartition(partition).catalogId(), each);
-            client.call(Methods.ALTER_CONFIG, AlterTopicConfigRequest.newBuilder().setName(TOPIC).putSet("remote.storage.enable", "true").build());
+            client.call(TopicsMethods.ALTER_CONFIG, AlterTopicConfigRequest.newBuilder().setName(TOPIC).putSet("remote.storage.enable", "true").build());
             while (!describe(client).getPartitionsList().stream().allMatch(one -> one.getTiers().getRemoteSegments() == each)) Thread.sleep(200);
             long loaded = liveMib();
             Thread.sleep(Duration.ofSeconds(130).toMillis());
@@ -109,7 +109,7 @@ public final class RemoteSegments {
     }
 
     private static TopicDescription describe(AkkordClient client) throws InterruptedException {
-        return client.call(Methods.DESCRIBE_TOPIC, DescribeTopicRequest.newBuilder().setName(TOPIC).build()).getTopic();
+        return client.call(TopicsMethods.DESCRIBE, DescribeTopicRequest.newBuilder().setName(TOPIC).build()).getTopic();
     }
 
     private static long liveMib() {

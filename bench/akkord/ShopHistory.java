@@ -1,7 +1,7 @@
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProducerMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -29,7 +29,7 @@ public final class ShopHistory {
                     ProduceRequest.Builder request = ProduceRequest.newBuilder().setTopic("shop_events");
                     for (int user = first; user < Math.min(users, first + REQUEST_RECORDS); user++)
                         request.addRecords(event(user, time));
-                    var response = client.call(Methods.PRODUCE, request.build());
+                    var response = client.call(ProducerMethods.PRODUCE, request.build());
                     if (response.hasError()) throw new IllegalStateException(response.getError().getMessage());
                 }
             }

@@ -13,6 +13,7 @@
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-parsing_${scala.binary}</artifactId></dependency>
     <dependency><groupId>com.lightbend.akka.grpc</groupId><artifactId>akka-grpc-runtime_${scala.binary}</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
   </dependencies>
 
   <build>
@@ -27,6 +28,25 @@
           <generatorSettings><serverPowerApis>false</serverPowerApis></generatorSettings>
         </configuration>
         <executions><execution><goals><goal>generate</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>method-descriptors</id>
+            <phase>process-sources</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>src/build/java/MethodsGenerator.java</argument>
+                <argument>src/main/proto/akkord/v1</argument>
+                <argument>${project.build.directory}/generated-sources/akka-grpc-java/akkord/protocol/grpc/v1</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>

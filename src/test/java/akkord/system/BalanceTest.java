@@ -5,11 +5,11 @@ import static akkord.system.RunningCluster.awaitTold;
 import static akkord.system.RunningCluster.statusOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.grpc.v1.BalanceMethods;
 import akkord.protocol.grpc.v1.BalanceNode;
 import akkord.protocol.grpc.v1.BalancePlan;
 import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BalanceMethods;
 import akkord.sharding.client.ServerAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,12 +2,13 @@ package akkord.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProducerMethods;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.system.kafka.Debian;
 import akkord.system.kafka.Ran;
@@ -95,14 +96,14 @@ class ClusterMetricsTest {
 
     private static void writeFiveAndCommitOne(AkkordClient client, int partition) throws InterruptedException {
         client.call(
-                Methods.PRODUCE,
+                ProducerMethods.PRODUCE,
                 ProduceRequest.newBuilder()
                         .setTopic("spread")
                         .setPartition(partition)
                         .addAllRecords(Collections.nCopies(5, NewRecord.getDefaultInstance()))
                         .build());
         client.call(
-                Methods.SET_GROUP_OFFSETS,
+                GroupsMethods.SET_OFFSETS,
                 SetGroupOffsetsRequest.newBuilder()
                         .setName("readers")
                         .addOffsets(NewGroupOffset.newBuilder()

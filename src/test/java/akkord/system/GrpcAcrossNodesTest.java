@@ -10,18 +10,20 @@ import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.Earliest;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.Latest;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProducerMethods;
 import akkord.protocol.grpc.v1.Released;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import com.google.protobuf.ByteString;
@@ -168,7 +170,7 @@ class GrpcAcrossNodesTest {
         produce("short", 1, "b");
         for (int partition = 0; partition < 2; partition++)
             client.call(
-                    Methods.SET_GROUP_OFFSETS,
+                    GroupsMethods.SET_OFFSETS,
                     SetGroupOffsetsRequest.newBuilder()
                             .setName("strayed")
                             .addOffsets(NewGroupOffset.newBuilder()
@@ -191,7 +193,7 @@ class GrpcAcrossNodesTest {
             produce("remade", 0, "b");
             assertThat(records(member, 2)).containsExactly("a", "b");
             client.call(
-                    Methods.DELETE_TOPIC,
+                    TopicsMethods.DELETE,
                     DeleteTopicRequest.newBuilder().setName("remade").build());
             create("remade", 1);
             produce("remade", 0, "c");
@@ -303,7 +305,7 @@ class GrpcAcrossNodesTest {
     private static boolean takes(String topic, int partition, String value) {
         try {
             client.call(
-                    Methods.PRODUCE,
+                    ProducerMethods.PRODUCE,
                     ProduceRequest.newBuilder()
                             .setTopic(topic)
                             .setPartition(partition)
@@ -337,7 +339,7 @@ class GrpcAcrossNodesTest {
 
     private static void create(String topic, int partitions, Map<String, String> config) throws InterruptedException {
         client.call(
-                Methods.CREATE_TOPIC,
+                TopicsMethods.CREATE,
                 CreateTopicRequest.newBuilder()
                         .setName(topic)
                         .setPartitions(partitions)
@@ -348,7 +350,7 @@ class GrpcAcrossNodesTest {
 
     private static void grow(String topic, int partitions) throws InterruptedException {
         client.call(
-                Methods.ADD_PARTITIONS,
+                TopicsMethods.ADD_PARTITIONS,
                 AddPartitionsRequest.newBuilder()
                         .setName(topic)
                         .setTotal(partitions)

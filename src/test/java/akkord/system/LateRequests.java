@@ -10,12 +10,13 @@ import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.Transaction;
+import akkord.protocol.grpc.v1.TransactionsMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
@@ -131,22 +132,22 @@ record LateRequests(RunningCluster cluster, String topic) {
         String name = "late-over-grpc";
         try (AkkordClient first = client(1);
                 AkkordClient second = client(2)) {
-            first.call(Methods.SET_GROUP_OFFSETS, setOffsets(name, 20, 2));
-            assertLate(() -> second.call(Methods.SET_GROUP_OFFSETS, setOffsets(name, 10, 1)));
+            first.call(GroupsMethods.SET_OFFSETS, setOffsets(name, 20, 2));
+            assertLate(() -> second.call(GroupsMethods.SET_OFFSETS, setOffsets(name, 10, 1)));
 
             var begin = BeginTransactionRequest.newBuilder()
                     .setTransactionalId(name)
                     .setSender(5)
                     .build();
-            Transaction begun = first.call(Methods.BEGIN_TRANSACTION, begin).getTransaction();
-            Transaction next = first.call(Methods.COMMIT_TRANSACTION_OFFSETS, commitOffsets(begun, name, 30))
+            Transaction begun = first.call(TransactionsMethods.BEGIN, begin).getTransaction();
+            Transaction next = first.call(TransactionsMethods.COMMIT_OFFSETS, commitOffsets(begun, name, 30))
                     .getTransaction();
-            Transaction last = first.call(Methods.COMMIT_TRANSACTION_OFFSETS, commitOffsets(next, name, 40))
+            Transaction last = first.call(TransactionsMethods.COMMIT_OFFSETS, commitOffsets(next, name, 40))
                     .getTransaction();
-            assertLate(() -> second.call(Methods.COMMIT_TRANSACTION_OFFSETS, commitOffsets(begun, name, 30)));
-            assertLate(() -> second.call(Methods.BEGIN_TRANSACTION, begin));
+            assertLate(() -> second.call(TransactionsMethods.COMMIT_OFFSETS, commitOffsets(begun, name, 30)));
+            assertLate(() -> second.call(TransactionsMethods.BEGIN, begin));
             first.call(
-                    Methods.COMMIT_TRANSACTION,
+                    TransactionsMethods.COMMIT,
                     CommitTransactionRequest.newBuilder().setTransaction(last).build());
         }
         RunningCluster.await(
@@ -159,20 +160,20 @@ record LateRequests(RunningCluster cluster, String topic) {
         String name = "late-operator";
         try (AkkordClient first = client(1);
                 AkkordClient second = client(2)) {
-            first.call(Methods.SET_GROUP_OFFSETS, setOffsets(name, 20, 1));
+            first.call(GroupsMethods.SET_OFFSETS, setOffsets(name, 20, 1));
             var describe = DescribeGroupRequest.newBuilder().setName(name).build();
-            long revision = second.call(Methods.DESCRIBE_GROUP, describe).getRevision();
+            long revision = second.call(GroupsMethods.DESCRIBE, describe).getRevision();
             var delete = DeleteGroupRequest.newBuilder()
                     .setName(name)
                     .setIfRevision(revision)
                     .build();
-            first.call(Methods.DELETE_GROUP, delete);
-            first.call(Methods.SET_GROUP_OFFSETS, setOffsets(name, 30, 2));
-            assertLate(() -> second.call(Methods.DELETE_GROUP, delete));
+            first.call(GroupsMethods.DELETE, delete);
+            first.call(GroupsMethods.SET_OFFSETS, setOffsets(name, 30, 2));
+            assertLate(() -> second.call(GroupsMethods.DELETE, delete));
             assertLate(() -> second.call(
-                    Methods.SET_GROUP_OFFSETS,
+                    GroupsMethods.SET_OFFSETS,
                     setOffsets(name, 10, 3).toBuilder().setIfRevision(revision).build()));
-            assertThat(second.call(Methods.DESCRIBE_GROUP, describe)
+            assertThat(second.call(GroupsMethods.DESCRIBE, describe)
                             .getOffsets(0)
                             .getOffset())
                     .isEqualTo(30);
@@ -181,11 +182,11 @@ record LateRequests(RunningCluster cluster, String topic) {
                     .setTransactionalId(name)
                     .setIfStartedMs(open(first, name))
                     .build();
-            first.call(Methods.FORCE_ABORT, abort);
+            first.call(TransactionsMethods.FORCE_ABORT, abort);
             long laterMillis = open(first, name);
-            assertLate(() -> second.call(Methods.FORCE_ABORT, abort));
+            assertLate(() -> second.call(TransactionsMethods.FORCE_ABORT, abort));
             second.call(
-                    Methods.FORCE_ABORT,
+                    TransactionsMethods.FORCE_ABORT,
                     abort.toBuilder().setIfStartedMs(laterMillis).build());
         }
     }
@@ -193,14 +194,14 @@ record LateRequests(RunningCluster cluster, String topic) {
     /** Opens a transaction, and returns its start time. */
     private long open(AkkordClient client, String id) throws InterruptedException {
         Transaction begun = client.call(
-                        Methods.BEGIN_TRANSACTION,
+                        TransactionsMethods.BEGIN,
                         BeginTransactionRequest.newBuilder()
                                 .setTransactionalId(id)
                                 .build())
                 .getTransaction();
-        client.call(Methods.COMMIT_TRANSACTION_OFFSETS, commitOffsets(begun, id, 40));
+        client.call(TransactionsMethods.COMMIT_OFFSETS, commitOffsets(begun, id, 40));
         return client.call(
-                        Methods.DESCRIBE_TRANSACTION,
+                        TransactionsMethods.DESCRIBE,
                         DescribeTransactionRequest.newBuilder()
                                 .setTransactionalId(id)
                                 .build())

@@ -14,12 +14,12 @@ import akkord.protocol.grpc.v1.MirrorPartition;
 import akkord.protocol.grpc.v1.MirrorPartition.State;
 import akkord.protocol.grpc.v1.MirrorSource;
 import akkord.protocol.grpc.v1.MirrorSummary;
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.PauseMirrorRequest;
 import akkord.protocol.grpc.v1.PromoteMirrorRequest;
 import akkord.protocol.grpc.v1.PromoteMirrorResponse;
 import akkord.protocol.grpc.v1.ResumeMirrorRequest;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import akkord.sharding.client.ServerAddress;
 import akkord.system.monitor.Browser;
 import java.io.IOException;
@@ -112,10 +112,10 @@ class MirrorTest {
 
     @AfterEach
     void deleteMirrors() throws InterruptedException {
-        for (MirrorSummary mirror : client.call(MirrorMethods.LIST, ListMirrorsRequest.getDefaultInstance())
+        for (MirrorSummary mirror : client.call(MirrorsMethods.LIST, ListMirrorsRequest.getDefaultInstance())
                 .getMirrorsList())
             client.call(
-                    MirrorMethods.DELETE,
+                    MirrorsMethods.DELETE,
                     DeleteMirrorRequest.newBuilder()
                             .setName(mirror.getName())
                             .setDeleteTopics(true)
@@ -140,13 +140,13 @@ class MirrorTest {
     private void mirror(String name, String... values) throws Exception {
         source.create(name, 1, 1, Map.of());
         source.write(name, values);
-        client.call(MirrorMethods.CREATE, request(name).build());
+        client.call(MirrorsMethods.CREATE, request(name).build());
         target.awaitCopyOf(source, name);
     }
 
     private MirrorDescription describe(String name) throws InterruptedException {
         return client.call(
-                MirrorMethods.DESCRIBE,
+                MirrorsMethods.DESCRIBE,
                 DescribeMirrorRequest.newBuilder().setName(name).build());
     }
 
@@ -172,7 +172,7 @@ class MirrorTest {
         AtomicReference<PromoteMirrorResponse> checked = new AtomicReference<>();
         Eventually.holds("the promotion of " + name, WITHIN, () -> {
             PromoteMirrorResponse response = client.call(
-                    MirrorMethods.PROMOTE,
+                    MirrorsMethods.PROMOTE,
                     PromoteMirrorRequest.newBuilder().setName(name).build());
             if (response.getIsChecked()) checked.set(response);
             if (response.getWaitingFor().isEmpty()) return true;
@@ -183,7 +183,7 @@ class MirrorTest {
 
     private void pause(String name) throws InterruptedException {
         client.call(
-                MirrorMethods.PAUSE,
+                MirrorsMethods.PAUSE,
                 PauseMirrorRequest.newBuilder().setName(name).build());
         Eventually.holds(name + " to be paused", WITHIN, () -> describe(name).getPartitionsList().stream()
                 .allMatch(one -> one.getState() == State.STATE_PAUSED));
@@ -191,7 +191,7 @@ class MirrorTest {
 
     private void resume(String name, boolean discard) throws InterruptedException {
         client.call(
-                MirrorMethods.RESUME,
+                MirrorsMethods.RESUME,
                 ResumeMirrorRequest.newBuilder()
                         .setName(name)
                         .setDiscard(discard)
@@ -277,7 +277,7 @@ class MirrorTest {
                         .get())
                 .hasMessageContaining("from its source");
         assertThatThrownBy(() -> client.call(
-                        MirrorMethods.DELETE,
+                        MirrorsMethods.DELETE,
                         DeleteMirrorRequest.newBuilder().setName("closed").build()))
                 .hasMessageContaining("still copies topic closed");
         assertThat(target.values("closed")).containsExactly("a");
@@ -316,7 +316,7 @@ class MirrorTest {
         try (KafkaProducer<String, String> producer = openTransaction("planned", "b")) {
             PromoteMirrorRequest promote =
                     PromoteMirrorRequest.newBuilder().setName("planned").build();
-            Eventually.holds("the promotion to wait", WITHIN, () -> client.call(MirrorMethods.PROMOTE, promote)
+            Eventually.holds("the promotion to wait", WITHIN, () -> client.call(MirrorsMethods.PROMOTE, promote)
                     .getWaitingFor()
                     .contains("open transactions"));
             producer.commitTransaction();
@@ -374,7 +374,7 @@ class MirrorTest {
         });
 
         client.call(
-                MirrorMethods.CREATE, request("sifted").setExistingTopics(true).build());
+                MirrorsMethods.CREATE, request("sifted").setExistingTopics(true).build());
 
         assertThat(awaitState("sifted", State.STATE_STOPPED).getProblem()).startsWith("unconfirmed");
         Eventually.holds("the stop to be stored", WITHIN, () -> targetNode.timesLogged("unconfirmed: ") > 0);
@@ -444,7 +444,7 @@ class MirrorTest {
             source.write(topic, "kept", "hot");
         }
         try (KafkaProducer<String, String> producer = openTransaction("lagging-marker", "aborted")) {
-            client.call(MirrorMethods.CREATE, request("lagging").build());
+            client.call(MirrorsMethods.CREATE, request("lagging").build());
             for (String topic : topics) target.awaitCopyOf(source, topic);
             pause("lagging");
             producer.abortTransaction();
@@ -549,7 +549,7 @@ class MirrorTest {
         source.create("slow", 1, 1, Map.of());
         source.write("slow", "a", "b", "c");
         client.call(
-                MirrorMethods.CREATE, request("slow").setMaxBytesPerSecond(1).build());
+                MirrorsMethods.CREATE, request("slow").setMaxBytesPerSecond(1).build());
 
         Eventually.holds(
                 "the first batch",
@@ -558,7 +558,7 @@ class MirrorTest {
         assertThat(describe("slow").getSummary().getLagRecords()).isPositive();
 
         client.call(
-                MirrorMethods.ALTER,
+                MirrorsMethods.ALTER,
                 AlterMirrorRequest.newBuilder()
                         .setName("slow")
                         .setMaxBytesPerSecond(0)
@@ -603,7 +603,7 @@ class MirrorTest {
         source.create("__named", 1, 1, Map.of());
         source.write("__named", "a");
 
-        client.call(MirrorMethods.CREATE, request("named").setTopics("__named").build());
+        client.call(MirrorsMethods.CREATE, request("named").setTopics("__named").build());
 
         target.awaitCopyOf(source, "__named");
         assertThat(target.values("__named")).containsExactly("a");
@@ -617,7 +617,7 @@ class MirrorTest {
                 1,
                 Map.of("remote.storage.enable", "true", "segment.bytes", "1048576", "local.retention.bytes", "0"));
         writeLarge("cold", 25);
-        client.call(MirrorMethods.CREATE, request("cold").build());
+        client.call(MirrorsMethods.CREATE, request("cold").build());
         target.awaitCopyOf(source, "cold");
         targetNode.run("mirror", "promote", "cold", "--force").succeeded();
         writeLarge("cold", 30);
@@ -674,7 +674,7 @@ class MirrorTest {
         Eventually.holds(
                 "records to leave the disk", WITHIN, () -> source.offset("tiered", OffsetSpec.earliestLocal()) > 0);
 
-        client.call(MirrorMethods.CREATE, request("tiered").build());
+        client.call(MirrorsMethods.CREATE, request("tiered").build());
 
         target.awaitCopyOf(source, "tiered");
         assertThat(targetNode.run("mirror", "verify", "tiered").succeeded().out())
@@ -702,7 +702,7 @@ class MirrorTest {
         Path schema = Files.writeString(
                 folder.resolve("order.avsc"), "{\"type\":\"record\",\"name\":\"Order\",\"fields\":[]}");
         client.call(
-                MirrorMethods.CREATE,
+                MirrorsMethods.CREATE,
                 request("schemas")
                         .setSchemaRegistry("http://" + sourceNode.server())
                         .build());
@@ -740,14 +740,14 @@ class MirrorTest {
         assertRefused(
                 request("refused").setSource(login.putProperties("ssl.keystore.location", "hunter2")), "does not take");
 
-        assertThat(client.call(MirrorMethods.LIST, ListMirrorsRequest.getDefaultInstance())
+        assertThat(client.call(MirrorsMethods.LIST, ListMirrorsRequest.getDefaultInstance())
                         .getMirrorsList())
                 .isEmpty();
         assertThat(target.admin.listTopics().names().get()).doesNotContain("refused-new");
     }
 
     private void assertRefused(CreateMirrorRequest.Builder request, String cause) {
-        assertThatThrownBy(() -> client.call(MirrorMethods.CREATE, request.build()))
+        assertThatThrownBy(() -> client.call(MirrorsMethods.CREATE, request.build()))
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining("hunter2");
     }

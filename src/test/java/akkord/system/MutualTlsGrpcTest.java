@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTopicResponse;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ClientSecurity;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import akkord.system.security.Authority;
@@ -103,7 +103,7 @@ class MutualTlsGrpcTest {
         try (AkkordClient client =
                 new AkkordClient(ServerAddress.parse(node.server()), Duration.ofSeconds(90), security)) {
             return client.call(
-                    Methods.DESCRIBE_TOPIC,
+                    TopicsMethods.DESCRIBE,
                     DescribeTopicRequest.newBuilder().setName("both").build());
         }
     }

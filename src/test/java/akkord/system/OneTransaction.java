@@ -8,9 +8,10 @@ import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProducerMethods;
 import akkord.protocol.grpc.v1.Transaction;
+import akkord.protocol.grpc.v1.TransactionsMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import com.google.protobuf.ByteString;
 
 /** A transaction over gRPC, in which any node can be asked for the next thing. */
@@ -25,7 +26,7 @@ final class OneTransaction {
 
     static OneTransaction begin(AkkordClient node, String id) throws InterruptedException {
         return new OneTransaction(node.call(
-                        Methods.BEGIN_TRANSACTION,
+                        TransactionsMethods.BEGIN,
                         BeginTransactionRequest.newBuilder()
                                 .setTransactionalId(id)
                                 .build())
@@ -44,7 +45,7 @@ final class OneTransaction {
 
     /** The last one, as if its answer had been lost. */
     OneTransaction writeAgain(AkkordClient node) throws InterruptedException {
-        transaction = node.call(Methods.PRODUCE, last).getTransaction();
+        transaction = node.call(ProducerMethods.PRODUCE, last).getTransaction();
         return this;
     }
 
@@ -52,7 +53,7 @@ final class OneTransaction {
     OneTransaction commitOffset(AkkordClient node, String group, Assigned member, String topic, long offset)
             throws InterruptedException {
         node.call(
-                Methods.COMMIT_TRANSACTION_OFFSETS,
+                TransactionsMethods.COMMIT_OFFSETS,
                 CommitTransactionOffsetsRequest.newBuilder()
                         .setTransaction(transaction)
                         .setGroup(group)
@@ -65,7 +66,7 @@ final class OneTransaction {
 
     void commit(AkkordClient node) throws InterruptedException {
         node.call(
-                Methods.COMMIT_TRANSACTION,
+                TransactionsMethods.COMMIT,
                 CommitTransactionRequest.newBuilder()
                         .setTransaction(transaction)
                         .build());
@@ -73,7 +74,7 @@ final class OneTransaction {
 
     void abort(AkkordClient node) throws InterruptedException {
         node.call(
-                Methods.ABORT_TRANSACTION,
+                TransactionsMethods.ABORT,
                 AbortTransactionRequest.newBuilder().setTransaction(transaction).build());
     }
 }

@@ -1,13 +1,13 @@
 package akkord.system;
 
 import akkord.protocol.grpc.v1.ClusterEvent;
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.NodeDescription;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import java.io.IOException;
@@ -177,7 +177,7 @@ final class RunningCluster implements AutoCloseable {
     /** The cluster as that node knows it; empty while it does not answer. */
     static DescribeClusterResponse describe(RunningNode node) {
         try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), ANSWER_WITHIN)) {
-            return client.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance());
+            return client.call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance());
         } catch (ServerRefusedException away) {
             return DescribeClusterResponse.newBuilder()
                     .setVersion(away.toString())

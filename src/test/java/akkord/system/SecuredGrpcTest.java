@@ -8,15 +8,17 @@ import akkord.client.Producer;
 import akkord.client.ProducerRecord;
 import akkord.protocol.grpc.v1.AclRule;
 import akkord.protocol.grpc.v1.AddAclsRequest;
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.RemoveAclsRequest;
+import akkord.protocol.grpc.v1.SecurityMethods;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ClientSecurity;
-import akkord.sharding.client.Methods;
-import akkord.sharding.client.SecurityMethods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import akkord.system.kafka.Debian;
@@ -105,7 +107,7 @@ class SecuredGrpcTest {
 
     private static int nodes(ClientSecurity security) throws InterruptedException {
         try (AkkordClient client = client(security)) {
-            return client.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance())
+            return client.call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance())
                     .getNodesCount();
         }
     }
@@ -179,7 +181,7 @@ class SecuredGrpcTest {
                             .addRules(group.toBuilder().setResourceType("topic"))
                             .build());
             bob.call(
-                    Methods.CREATE_TOPIC,
+                    TopicsMethods.CREATE,
                     CreateTopicRequest.newBuilder().setName("bobs").build());
             try (var member = bob.consume(JoinConsumers.newBuilder()
                     .setGroup("bobs")
@@ -195,7 +197,7 @@ class SecuredGrpcTest {
                         })
                         .hasMessageContaining("READ on group bobs");
             }
-            assertThat(bob.call(Methods.LIST_GROUPS, ListGroupsRequest.getDefaultInstance())
+            assertThat(bob.call(GroupsMethods.LIST, ListGroupsRequest.getDefaultInstance())
                             .getGroupsList())
                     .isEmpty();
         }
@@ -284,7 +286,7 @@ class SecuredGrpcTest {
                     .subjectAt(node.server())
                     .startsWith("CN=renewed"));
             admin.call(
-                    Methods.CREATE_TOPIC,
+                    TopicsMethods.CREATE,
                     CreateTopicRequest.newBuilder().setName("afterwards").build());
             Eventually.holds(
                     "the event", PATIENCE, () -> events.next().getMessage().contains("afterwards"));

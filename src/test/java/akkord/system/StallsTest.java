@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.GroupOffset;
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.system.kafka.Debian;
 import java.nio.file.Path;
@@ -97,9 +97,9 @@ final class StallsTest {
                 Eventually.holds(
                         "the offsets are set",
                         PATIENCE,
-                        () -> client.call(Methods.SET_GROUP_OFFSETS, request.build()) != null);
+                        () -> client.call(GroupsMethods.SET_OFFSETS, request.build()) != null);
                 List<GroupOffset> offsets = client.call(
-                                Methods.DESCRIBE_GROUP,
+                                GroupsMethods.DESCRIBE,
                                 DescribeGroupRequest.newBuilder()
                                         .setName("verbose")
                                         .build())

@@ -7,13 +7,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.protocol.grpc.v1.BatchesMethods;
 import akkord.protocol.grpc.v1.LocateTopicRequest;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProducerMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BatchMethods;
 import akkord.sharding.client.ClientSecurity;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.system.Akkord.Outcome;
 import akkord.system.amqp.Rabbit;
@@ -258,7 +258,7 @@ class TenantsTest {
         try (AkkordClient client = new AkkordClient(
                 ServerAddress.parse(node.server()), PATIENCE, ClientSecurity.NONE.withPassword("router", PASSWORD))) {
             client.call(
-                    BatchMethods.LOCATE,
+                    BatchesMethods.LOCATE,
                     LocateTopicRequest.newBuilder()
                             .setTopic("routed")
                             .addRecords(large)
@@ -268,7 +268,8 @@ class TenantsTest {
                     .setTopic("routed")
                     .addRecords(NewRecord.getDefaultInstance())
                     .build();
-            assertThatThrownBy(() -> client.call(Methods.PRODUCE, small)).hasMessageContaining("producer_byte_rate");
+            assertThatThrownBy(() -> client.call(ProducerMethods.PRODUCE, small))
+                    .hasMessageContaining("producer_byte_rate");
         }
     }
 

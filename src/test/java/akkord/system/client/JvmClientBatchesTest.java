@@ -13,6 +13,7 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.PlainBatchBuilder;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
+import akkord.protocol.grpc.v1.BatchesMethods;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -22,10 +23,9 @@ import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.ProduceBatchesRequest;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.grpc.v1.TopicLayout;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.BatchMethods;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.system.kafka.SharedNode;
 import com.google.protobuf.ByteString;
@@ -65,7 +65,7 @@ class JvmClientBatchesTest {
                 .build();
         try (AkkordClient client = connect()) {
             TopicLayout layout = TopicLayout.getDefaultInstance();
-            while (!layout.hasProducerId()) layout = client.call(BatchMethods.LOCATE, request);
+            while (!layout.hasProducerId()) layout = client.call(BatchesMethods.LOCATE, request);
         }
     }
 
@@ -155,14 +155,14 @@ class JvmClientBatchesTest {
                 Producer producer = Akkord.at(node).producer()) {
             assertThat(producer.send(record).get().partition()).isZero();
             admin.call(
-                    Methods.ADD_PARTITIONS,
+                    TopicsMethods.ADD_PARTITIONS,
                     AddPartitionsRequest.newBuilder()
                             .setName("growing")
                             .setTotal(4)
                             .build());
             assertThat(producer.send(record).get().partition()).as("murmur2").isEqualTo(2);
             admin.call(
-                    Methods.ALTER_CONFIG,
+                    TopicsMethods.ALTER_CONFIG,
                     AlterTopicConfigRequest.newBuilder()
                             .setName("growing")
                             .putSet("akkord.routing.values", "foobar:3")
@@ -224,7 +224,7 @@ class JvmClientBatchesTest {
                     .setTopic("malformed")
                     .addPartitions(PartitionBatches.newBuilder().setBatches(ByteString.copyFrom(batch)))
                     .build();
-            assertThat(client.talk(BatchMethods.PRODUCE, request)
+            assertThat(client.talk(BatchesMethods.PRODUCE, request)
                             .next()
                             .getResults(0)
                             .getBaseOffset())

@@ -4,10 +4,10 @@ import static akkord.system.mqtt.MqttSocket.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.grpc.v1.ListMqttClientsRequest;
+import akkord.protocol.grpc.v1.MqttMethods;
 import akkord.protocol.grpc.v1.MqttRule;
 import akkord.protocol.grpc.v1.SetMqttRuleRequest;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MqttMethods;
 import akkord.sharding.client.ServerAddress;
 import akkord.system.Eventually;
 import akkord.system.Ports;

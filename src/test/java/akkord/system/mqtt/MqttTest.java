@@ -14,11 +14,11 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import akkord.protocol.grpc.v1.ListMqttClientsRequest;
 import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
+import akkord.protocol.grpc.v1.MqttMethods;
 import akkord.protocol.grpc.v1.MqttRetainedLevel;
 import akkord.protocol.grpc.v1.MqttRoute;
 import akkord.protocol.grpc.v1.SetMqttRouteRequest;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MqttMethods;
 import akkord.sharding.client.ServerAddress;
 import akkord.system.Eventually;
 import akkord.system.Ports;

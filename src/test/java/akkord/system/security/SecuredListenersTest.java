@@ -7,11 +7,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.security.sasl.NodeExchange;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ClientSecurity;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.system.Eventually;
 import akkord.system.RunningNode;
@@ -219,7 +219,7 @@ class SecuredListenersTest {
                 .withAuthorities(secured.authority().certificate())
                 .withToken(() -> token);
         try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE, security)) {
-            assertThatThrownBy(() -> client.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance()))
+            assertThatThrownBy(() -> client.call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance()))
                     .hasMessageContaining("the token has expired");
         }
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.client.Admin;
 import akkord.client.ProducerRecord;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
-import akkord.sharding.client.Methods;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.system.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,7 +132,7 @@ class LiveQueriesTest {
 
         try (Admin admin = node.client.admin()) {
             admin.call(
-                    Methods.ADD_PARTITIONS,
+                    TopicsMethods.ADD_PARTITIONS,
                     AddPartitionsRequest.newBuilder()
                             .setName("visits")
                             .setTotal(2)

@@ -6,7 +6,7 @@ import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
-import akkord.sharding.client.Methods;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -36,26 +36,26 @@ public final class Admin implements AutoCloseable {
                 .setReplicationFactor(replicationFactor)
                 .putAllConfig(settings)
                 .build();
-        return changes(Methods.CREATE_TOPIC, request, Status.Code.ALREADY_EXISTS);
+        return changes(TopicsMethods.CREATE, request, Status.Code.ALREADY_EXISTS);
     }
 
     /** @return false if there is no such topic */
     public boolean deleteTopic(String name) throws InterruptedException {
         return changes(
-                Methods.DELETE_TOPIC,
+                TopicsMethods.DELETE,
                 DeleteTopicRequest.newBuilder().setName(name).build(),
                 Status.Code.NOT_FOUND);
     }
 
     public List<String> listTopics() throws InterruptedException {
-        return call(Methods.LIST_TOPICS, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
+        return call(TopicsMethods.LIST, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
                 .map(TopicSummary::getName)
                 .toList();
     }
 
     public TopicDescription describeTopic(String name) throws InterruptedException {
         return call(
-                        Methods.DESCRIBE_TOPIC,
+                        TopicsMethods.DESCRIBE,
                         DescribeTopicRequest.newBuilder().setName(name).build())
                 .getTopic();
     }

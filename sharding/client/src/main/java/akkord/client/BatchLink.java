@@ -1,10 +1,10 @@
 package akkord.client;
 
+import akkord.protocol.grpc.v1.BatchesMethods;
 import akkord.protocol.grpc.v1.ProduceBatchesRequest;
 import akkord.protocol.grpc.v1.ProduceBatchesResponse;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.BatchMethods;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ final class BatchLink {
     }
 
     void send(ProduceBatchesRequest request) {
-        if (stream == null) stream = node.talk(BatchMethods.PRODUCE, request);
+        if (stream == null) stream = node.talk(BatchesMethods.PRODUCE, request);
         else stream.say(request);
     }
 

@@ -1,11 +1,11 @@
 package akkord.client;
 
+import akkord.protocol.grpc.v1.BatchesMethods;
 import akkord.protocol.grpc.v1.LeaderAddress;
 import akkord.protocol.grpc.v1.LocateTopicRequest;
 import akkord.protocol.grpc.v1.TopicLayout;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.BatchMethods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import java.lang.System.Logger.Level;
@@ -74,7 +74,7 @@ final class LeaderLinks {
         private void connect(AkkordClient node, String topic) {
             link = new BatchLink(node);
             probe = node.stream(
-                    BatchMethods.LOCATE,
+                    BatchesMethods.LOCATE,
                     LocateTopicRequest.newBuilder()
                             .setTopic(topic)
                             .setExistingTopic(true)

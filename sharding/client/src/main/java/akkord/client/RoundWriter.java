@@ -5,10 +5,10 @@ import akkord.protocol.grpc.v1.Compression;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.grpc.v1.ProducerMethods;
 import akkord.protocol.grpc.v1.RecordPosition;
 import akkord.protocol.grpc.v1.Transaction;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import akkord.sharding.client.Servers;
 import java.time.Instant;
@@ -110,7 +110,7 @@ final class RoundWriter implements RecordWriter {
     }
 
     private void send(ProduceRequest request) throws InterruptedException {
-        if (stream == null) stream = cluster.node().talk(Methods.PRODUCE_STREAM, request);
+        if (stream == null) stream = cluster.node().talk(ProducerMethods.PRODUCE_STREAM, request);
         else stream.say(request);
     }
 

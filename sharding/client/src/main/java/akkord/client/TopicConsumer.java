@@ -8,8 +8,8 @@ import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import akkord.sharding.client.Servers;
 import io.grpc.Status;
@@ -50,7 +50,7 @@ public final class TopicConsumer implements AutoCloseable {
         topic = DescribeTopicRequest.newBuilder().setName(name).build();
         readsAllPartitions = starts.isEmpty();
         TopicDescription description =
-                cluster.call(Methods.DESCRIBE_TOPIC, topic).getTopic();
+                cluster.call(TopicsMethods.DESCRIBE, topic).getTopic();
         topicId = description.getId();
         starts.forEach((partition, from) -> positions.put(partition, from.start()));
         addPartitions(description, otherwise);
@@ -94,7 +94,7 @@ public final class TopicConsumer implements AutoCloseable {
 
     private AnswerStream<FetchRequest, FetchResponse> openStream() throws InterruptedException {
         TopicDescription description =
-                cluster.node().call(Methods.DESCRIBE_TOPIC, topic).getTopic();
+                cluster.node().call(TopicsMethods.DESCRIBE, topic).getTopic();
         cluster.succeeded();
         if (!description.getId().equals(topicId))
             throw new ServerRefusedException(

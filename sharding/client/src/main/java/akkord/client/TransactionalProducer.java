@@ -5,7 +5,7 @@ import akkord.protocol.grpc.v1.BeginTransactionRequest;
 import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.Transaction;
-import akkord.sharding.client.Methods;
+import akkord.protocol.grpc.v1.TransactionsMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.lang.System.Logger.Level;
@@ -35,7 +35,7 @@ public final class TransactionalProducer implements AutoCloseable {
                 .setSender(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
                 .setTimeoutMs(Math.toIntExact(timeout.toMillis()))
                 .build();
-        writer.continueIn(cluster.call(Methods.BEGIN_TRANSACTION, begin).getTransaction());
+        writer.continueIn(cluster.call(TransactionsMethods.BEGIN, begin).getTransaction());
         this.cluster = cluster;
         this.writer = writer;
         this.producer = new Producer(cluster, writer);
@@ -56,7 +56,7 @@ public final class TransactionalProducer implements AutoCloseable {
     public void commit() throws InterruptedException {
         CommitTransactionRequest commit =
                 CommitTransactionRequest.newBuilder().setTransaction(flushed()).build();
-        begin(cluster.call(Methods.COMMIT_TRANSACTION, commit).getNext());
+        begin(cluster.call(TransactionsMethods.COMMIT, commit).getNext());
     }
 
     /**
@@ -80,7 +80,7 @@ public final class TransactionalProducer implements AutoCloseable {
         hasWritten = true;
         try {
             writer.continueIn(
-                    cluster.call(Methods.COMMIT_TRANSACTION_OFFSETS, offsets).getTransaction());
+                    cluster.call(TransactionsMethods.COMMIT_OFFSETS, offsets).getTransaction());
             return true;
         } catch (ServerRefusedException refused) {
             // if the producer itself is fenced, the abort that follows reports that
@@ -91,7 +91,7 @@ public final class TransactionalProducer implements AutoCloseable {
 
     /** Discards the records. */
     public void abort() throws InterruptedException {
-        begin(cluster.call(Methods.ABORT_TRANSACTION, abortRequest()).getNext());
+        begin(cluster.call(TransactionsMethods.ABORT, abortRequest()).getNext());
     }
 
     /** Discards the records, and rewinds {@code source} to its committed offsets. */
@@ -125,7 +125,7 @@ public final class TransactionalProducer implements AutoCloseable {
         try {
             if (hasWritten) {
                 AbortTransactionRequest abort = abortRequest();
-                cluster.node().call(Methods.ABORT_TRANSACTION, abort);
+                cluster.node().call(TransactionsMethods.ABORT, abort);
             }
         } catch (ServerRefusedException refused) {
             Failover.LOG.log(Level.INFO, "The open transaction was not aborted: {0}", refused.getMessage());

@@ -6,15 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.Earliest;
+import akkord.protocol.grpc.v1.FetchMethods;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProducerMethods;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.data.DataFolder;
 import akkord.sharding.data.DataFolderException;
@@ -103,7 +105,7 @@ class NodeLifeTest {
         ProduceRequest.Builder request = ProduceRequest.newBuilder().setTopic("kept");
         for (String value : values) request.addRecords(NewRecord.newBuilder().setValue(ByteString.copyFromUtf8(value)));
         try (AkkordClient client = client(node)) {
-            client.call(Methods.PRODUCE, request.build());
+            client.call(ProducerMethods.PRODUCE, request.build());
         }
     }
 
@@ -114,7 +116,7 @@ class NodeLifeTest {
                         .setStart(Start.newBuilder().setEarliest(Earliest.getDefaultInstance())))
                 .build();
         try (AkkordClient client = client(node)) {
-            FetchResponse answer = client.call(Methods.FETCH, request);
+            FetchResponse answer = client.call(FetchMethods.FETCH, request);
             return answer.getPartitions(0).getRecordsList().stream()
                     .map(FetchedRecord::getValue)
                     .map(ByteString::toStringUtf8)
@@ -125,7 +127,7 @@ class NodeLifeTest {
     private static void create(Node node) throws InterruptedException {
         try (AkkordClient client = client(node)) {
             client.call(
-                    Methods.CREATE_TOPIC,
+                    TopicsMethods.CREATE,
                     CreateTopicRequest.newBuilder()
                             .setName("kept")
                             .setPartitions(1)
@@ -214,7 +216,7 @@ class NodeLifeTest {
         }
         try (AkkordClient client = client(first)) {
             client.call(
-                    Methods.DELETE_TOPIC,
+                    TopicsMethods.DELETE,
                     DeleteTopicRequest.newBuilder().setName("kept").build());
         }
         create(first);

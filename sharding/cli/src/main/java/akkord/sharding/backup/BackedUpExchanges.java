@@ -9,12 +9,13 @@ import akkord.protocol.grpc.v1.BindingDefinition;
 import akkord.protocol.grpc.v1.BindingEnd;
 import akkord.protocol.grpc.v1.CreateExchangeRequest;
 import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
+import akkord.protocol.grpc.v1.ExchangeAdminMethods;
 import akkord.protocol.grpc.v1.ExchangeDefinition;
 import akkord.protocol.grpc.v1.ListVirtualHostsRequest;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.ExchangeMethods;
+import akkord.sharding.client.ExchangePages;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.IOException;
@@ -83,13 +84,13 @@ final class BackedUpExchanges {
     void restoreExchanges() throws IOException, InterruptedException {
         for (BackupVirtualHost host : hosts) {
             Retries.of(() -> node.call(
-                    ExchangeMethods.CREATE_HOST,
+                    ExchangeAdminMethods.CREATE_HOST,
                     CreateVirtualHostRequest.newBuilder()
                             .setName(host.getName())
                             .build()));
             for (ExchangeDefinition exchange : host.getExchangesList())
                 Retries.of(() -> node.call(
-                        ExchangeMethods.CREATE,
+                        ExchangeAdminMethods.CREATE,
                         CreateExchangeRequest.newBuilder()
                                 .setVirtualHost(host.getName())
                                 .setExchange(exchange)
@@ -109,17 +110,17 @@ final class BackedUpExchanges {
 
     private void bind(String queue) throws IOException, InterruptedException {
         for (BindRequest request : waiting.getOrDefault(queue, List.of()))
-            Retries.of(() -> node.call(ExchangeMethods.BIND, request));
+            Retries.of(() -> node.call(ExchangeAdminMethods.BIND, request));
     }
 
     private static List<BackupVirtualHost> read(AkkordClient node, Set<String> queues, Set<String> topics)
             throws InterruptedException {
         List<BackupVirtualHost> hosts = new ArrayList<>();
-        for (String name : node.call(ExchangeMethods.LIST_HOSTS, ListVirtualHostsRequest.getDefaultInstance())
+        for (String name : node.call(ExchangeAdminMethods.LIST_HOSTS, ListVirtualHostsRequest.getDefaultInstance())
                 .getNamesList()) {
             BackupVirtualHost.Builder host = BackupVirtualHost.newBuilder().setName(name);
             Set<String> exchanges = new HashSet<>();
-            for (ExchangeDefinition exchange : ExchangeMethods.exchanges(node, name))
+            for (ExchangeDefinition exchange : ExchangePages.exchanges(node, name))
                 if (exchanges.add(exchange.getName()) && !Topology.isPredeclared(exchange.getName()))
                     host.addExchanges(exchange);
             Predicate<BindingEnd> isBackedUp = end -> switch (end.getKind()) {
@@ -127,7 +128,7 @@ final class BackedUpExchanges {
                 case "topic" -> topics.contains(end.getName());
                 default -> exchanges.contains(end.getName());
             };
-            for (BindingDefinition binding : ExchangeMethods.bindings(node, name))
+            for (BindingDefinition binding : ExchangePages.bindings(node, name))
                 if (isBackedUp.test(binding.getSource()) && isBackedUp.test(binding.getDestination()))
                     host.addBindings(binding);
             if (!name.equals(QueueName.DEFAULT_HOST) || host.getExchangesCount() + host.getBindingsCount() > 0)

@@ -6,8 +6,8 @@ import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.DescribeMirrorRequest;
 import akkord.protocol.grpc.v1.ListMirrorsRequest;
 import akkord.protocol.grpc.v1.MirrorSummary;
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
@@ -88,11 +88,11 @@ public final class Backup {
     private void remarkOnMirrors(NodeClients cluster, Set<String> topics) throws IOException, InterruptedException {
         if (topics.isEmpty()) return;
         AkkordClient node = Retries.of(cluster::running).get(0);
-        for (MirrorSummary mirror : node.call(MirrorMethods.LIST, ListMirrorsRequest.getDefaultInstance())
+        for (MirrorSummary mirror : node.call(MirrorsMethods.LIST, ListMirrorsRequest.getDefaultInstance())
                 .getMirrorsList()) {
             DescribeMirrorRequest request =
                     DescribeMirrorRequest.newBuilder().setName(mirror.getName()).build();
-            if (node.call(MirrorMethods.DESCRIBE, request).getPartitionsList().stream()
+            if (node.call(MirrorsMethods.DESCRIBE, request).getPartitionsList().stream()
                     .anyMatch(partition -> topics.contains(partition.getTopic())))
                 listener.remark("mirror " + mirror.getName()
                         + " copies each partition by itself, so the backup may have its latest transactions in only some"

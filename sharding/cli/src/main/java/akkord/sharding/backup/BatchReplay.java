@@ -5,8 +5,8 @@ import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.RestoreBatchesRequest;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
@@ -89,6 +89,6 @@ final class BatchReplay {
                 .addPartitions(partition.getPartition())
                 .setBeforeOffset(partition.getStartOffset())
                 .build();
-        Retries.of(() -> node.call(Methods.DELETE_RECORDS, delete));
+        Retries.of(() -> node.call(TopicsMethods.DELETE_RECORDS, delete));
     }
 }

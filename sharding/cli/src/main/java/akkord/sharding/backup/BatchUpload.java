@@ -1,11 +1,11 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.RestoreBatchesRequest;
 import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.services.backup.BatchParts;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.BackupMethods;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ final class BatchUpload {
     private RestoreResponse attempt(RestoreBatchesRequest.Builder request) throws InterruptedException {
         List<RestoreBatchesRequest> parts = BatchParts.of(request.build());
         try (AnswerStream<RestoreBatchesRequest, RestoreResponse> call =
-                node.talk(BackupMethods.RESTORE_BATCHES, parts.get(0))) {
+                node.talk(BackupsMethods.RESTORE_BATCHES, parts.get(0))) {
             parts.subList(1, parts.size()).forEach(call::say);
             call.sayNoMore();
             RestoreResponse response = call.awaitNext(ANSWER_WITHIN.toNanos()) ? call.next() : null;

@@ -3,6 +3,7 @@ package akkord.sharding.backup;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.DescribeContentsRequest;
 import akkord.protocol.grpc.v1.HoldResponse;
 import akkord.protocol.grpc.v1.LedLog;
@@ -10,7 +11,6 @@ import akkord.protocol.grpc.v1.ListUnfinishedRequest;
 import akkord.protocol.grpc.v1.ListUnfinishedResponse;
 import akkord.sharding.backup.Retries.NotNowException;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BackupMethods;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -102,13 +102,13 @@ final class ConsistentCut {
     }
 
     private static ListUnfinishedResponse unfinished(List<AkkordClient> nodes) throws InterruptedException {
-        return nodes.get(0).call(BackupMethods.LIST_UNFINISHED, ListUnfinishedRequest.getDefaultInstance());
+        return nodes.get(0).call(BackupsMethods.LIST_UNFINISHED, ListUnfinishedRequest.getDefaultInstance());
     }
 
     private static BackupContents contents(List<AkkordClient> nodes, Set<String> topics)
             throws IOException, InterruptedException {
         BackupContents all =
-                nodes.get(0).call(BackupMethods.DESCRIBE_CONTENTS, DescribeContentsRequest.getDefaultInstance());
+                nodes.get(0).call(BackupsMethods.DESCRIBE_CONTENTS, DescribeContentsRequest.getDefaultInstance());
         BackupContents.Builder contents = TopicSelection.of(all, topics, "cluster").toBuilder();
         LogEnds ends = new LogEnds(nodes);
         for (BackupTopic.Builder topic : contents.getTopicsBuilderList())

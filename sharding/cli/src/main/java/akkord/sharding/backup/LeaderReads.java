@@ -2,10 +2,10 @@ package akkord.sharding.backup;
 
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.ReadBatchesRequest;
 import akkord.protocol.grpc.v1.ReadBatchesResponse;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BackupMethods;
 import akkord.sharding.client.ServerRefusedException;
 import java.io.IOException;
 import java.util.Optional;
@@ -38,7 +38,7 @@ final class LeaderReads implements PartitionCopy.Source {
         return Retries.of(() -> {
             try {
                 AkkordClient node = leader(request);
-                ReadBatchesResponse read = node.call(BackupMethods.READ_BATCHES, request);
+                ReadBatchesResponse read = node.call(BackupsMethods.READ_BATCHES, request);
                 return new PartitionCopy.Batches(
                         node.server(),
                         read.getStartOffset(),

@@ -1,9 +1,9 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.LedLog;
 import akkord.protocol.grpc.v1.ListLogEndsRequest;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BackupMethods;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ final class LogEnds {
     LogEnds(List<AkkordClient> nodes) throws InterruptedException {
         for (AkkordClient node : nodes)
             for (LedLog log : node.call(
-                            BackupMethods.LIST_LOG_ENDS, ListLogEndsRequest.getDefaultInstance(), NodeClients.AT_ONCE)
+                            BackupsMethods.LIST_LOG_ENDS, ListLogEndsRequest.getDefaultInstance(), NodeClients.AT_ONCE)
                     .getLogsList())
                 leaders.merge(new Key(log.getTopicId(), log.getPartition()), new Leader(node, log), LogEnds::later);
     }

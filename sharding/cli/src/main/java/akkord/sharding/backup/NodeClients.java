@@ -1,9 +1,9 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class NodeClients implements AutoCloseable {
         Deque<AkkordClient> untried = new ArrayDeque<>(clients.values());
         for (AkkordClient node = first; ; node = untried.remove()) {
             try {
-                return node.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance(), AT_ONCE);
+                return node.call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance(), AT_ONCE);
             } catch (ServerRefusedException refused) {
                 if (untried.isEmpty() || !Retries.isTransient(refused)) throw refused;
             }

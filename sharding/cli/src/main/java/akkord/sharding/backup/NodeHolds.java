@@ -1,9 +1,9 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.HoldRequest;
 import akkord.protocol.grpc.v1.HoldResponse;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BackupMethods;
 import akkord.sharding.client.ServerRefusedException;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class NodeHolds implements AutoCloseable {
                 .setTransactionsMs(AS_LONG_AS_ALLOWED)
                 .setCompactionMs(AS_LONG_AS_ALLOWED)
                 .build();
-        return node.call(BackupMethods.HOLD, both, NodeClients.AT_ONCE);
+        return node.call(BackupsMethods.HOLD, both, NodeClients.AT_ONCE);
     }
 
     /**
@@ -75,7 +75,7 @@ final class NodeHolds implements AutoCloseable {
     /** Empty if the node is unreachable. Its hold then expires, and it refuses the reads that need the hold. */
     private static Optional<HoldResponse> ask(AkkordClient node, HoldRequest request) {
         try {
-            return Optional.of(node.call(BackupMethods.HOLD, request, NodeClients.AT_ONCE));
+            return Optional.of(node.call(BackupsMethods.HOLD, request, NodeClients.AT_ONCE));
         } catch (ServerRefusedException away) {
             return Optional.empty();
         } catch (InterruptedException interrupted) {

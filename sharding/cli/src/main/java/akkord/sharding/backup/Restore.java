@@ -10,20 +10,22 @@ import akkord.protocol.grpc.v1.BackupGroup;
 import akkord.protocol.grpc.v1.BackupOffset;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DescribeFeaturesRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
+import akkord.protocol.grpc.v1.FeaturesMethods;
 import akkord.protocol.grpc.v1.GroupSummary;
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.StoredExtent;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.QueueConfig;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BackupMethods;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -82,7 +84,7 @@ public final class Restore {
     public void check() throws IOException, InterruptedException {
         Set<String> present = node
                 .call(
-                        Methods.LIST_TOPICS,
+                        TopicsMethods.LIST,
                         ListTopicsRequest.newBuilder().setIncludeInternal(true).build())
                 .getTopicsList()
                 .stream()
@@ -105,7 +107,7 @@ public final class Restore {
                             + " already: a restore replaces no topic. Delete what is to be replaced, or choose others with --topic.");
         for (BackupTopic topic : contents.getTopicsList())
             node.call(
-                    Methods.CREATE_TOPIC, creation(topic).setValidateOnly(true).build());
+                    TopicsMethods.CREATE, creation(topic).setValidateOnly(true).build());
         checkGroups();
         // The restored settings of all nodes then decide, as they did before.
         if (present.isEmpty()
@@ -146,7 +148,7 @@ public final class Restore {
     private boolean isBeingFilled(String topic) throws InterruptedException {
         DescribeTopicRequest request =
                 DescribeTopicRequest.newBuilder().setName(topic).build();
-        return node.call(Methods.DESCRIBE_TOPIC, request).getTopic().getConfigList().stream()
+        return node.call(TopicsMethods.DESCRIBE, request).getTopic().getConfigList().stream()
                 .filter(entry -> entry.getSource().equals("topic"))
                 .map(entry -> Map.entry(entry.getName(), entry.getValue()))
                 .toList()
@@ -155,7 +157,7 @@ public final class Restore {
 
     private void checkGroups() throws IOException, InterruptedException {
         Map<String, GroupSummary> present = new HashMap<>();
-        Retries.of(() -> node.call(Methods.LIST_GROUPS, ListGroupsRequest.getDefaultInstance()))
+        Retries.of(() -> node.call(GroupsMethods.LIST, ListGroupsRequest.getDefaultInstance()))
                 .getGroupsList()
                 .forEach(group -> present.put(group.getName(), group));
         for (BackupGroup group : contents.getGroupsList()) {
@@ -180,7 +182,7 @@ public final class Restore {
         List<String> created = new ArrayList<>();
         try {
             for (BackupTopic topic : contents.getTopicsList()) {
-                String id = node.call(Methods.CREATE_TOPIC, whileFilled(topic))
+                String id = node.call(TopicsMethods.CREATE, whileFilled(topic))
                         .getTopic()
                         .getId();
                 created.add(topic.getName());
@@ -214,7 +216,7 @@ public final class Restore {
      */
     private void restoreSettings(BackupListener listener) throws InterruptedException {
         if (contents.getConfigCount() == 0) return;
-        if (node.call(Methods.LIST_TOPICS, ListTopicsRequest.getDefaultInstance())
+        if (node.call(TopicsMethods.LIST, ListTopicsRequest.getDefaultInstance())
                         .getTopicsCount()
                 > 0) {
             listener.remark(
@@ -222,7 +224,7 @@ public final class Restore {
             return;
         }
         node.call(
-                BackupMethods.RESTORE_SETTINGS,
+                BackupsMethods.RESTORE_SETTINGS,
                 RestoreSettingsRequest.newBuilder()
                         .putAllConfig(contents.getConfigMap())
                         .build());
@@ -250,7 +252,7 @@ public final class Restore {
             for (BackupOffset offset : group.getOffsetsList())
                 translation(offset.getTopic(), offset.getPartition()).want(offset.getOffset());
         boolean keepsOffsets = Feature.COPIED_BATCHES.isAllowedAt(
-                node.call(Methods.DESCRIBE_FEATURES, DescribeFeaturesRequest.getDefaultInstance())
+                node.call(FeaturesMethods.DESCRIBE, DescribeFeaturesRequest.getDefaultInstance())
                         .getLevel());
         Set<String> renumbered = new TreeSet<>();
         try (RecordReplay replay =
@@ -322,7 +324,7 @@ public final class Restore {
     }
 
     private void send(BackupGroup.Builder part) throws IOException, InterruptedException {
-        Retries.of(() -> node.call(BackupMethods.RESTORE_GROUP, part.build()));
+        Retries.of(() -> node.call(BackupsMethods.RESTORE_GROUP, part.build()));
         part.clearOffsets();
     }
 
@@ -337,7 +339,7 @@ public final class Restore {
                         .filter(name -> !settings.containsKey(name))
                         .toList())
                 .build();
-        Retries.of(() -> node.call(Methods.ALTER_CONFIG, own));
+        Retries.of(() -> node.call(TopicsMethods.ALTER_CONFIG, own));
     }
 
     static String named(Collection<String> topics) {

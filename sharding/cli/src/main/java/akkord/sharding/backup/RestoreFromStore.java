@@ -1,6 +1,8 @@
 package akkord.sharding.backup;
 
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
+import akkord.protocol.grpc.v1.BackupsMethods;
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CutStoredTopicsRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
@@ -14,9 +16,8 @@ import akkord.protocol.grpc.v1.StoredCut;
 import akkord.protocol.grpc.v1.StoredTopic;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BackupMethods;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,13 +71,13 @@ public final class RestoreFromStore {
      * @param names empty for all topics
      */
     public List<StoredTopic> find(String clusterId, Set<String> names) throws IOException, InterruptedException {
-        String own = node.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance())
+        String own = node.call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance())
                 .getClusterId();
         ListStoredTopicsRequest request =
                 ListStoredTopicsRequest.newBuilder().setClusterId(clusterId).build();
         Map<String, Map<String, StoredTopic>> clusters = new TreeMap<>();
         ListStoredTopicsResponse listed =
-                Retries.of(() -> node.call(BackupMethods.LIST_STORED_TOPICS, request, LONG_CALL));
+                Retries.of(() -> node.call(BackupsMethods.LIST_STORED_TOPICS, request, LONG_CALL));
         for (StoredTopic topic : listed.getTopicsList())
             // A deleted topic whose objects are not removed yet may have the name of a later one.
             clusters.computeIfAbsent(topic.getClusterId(), first -> new TreeMap<>())
@@ -116,7 +117,7 @@ public final class RestoreFromStore {
     public List<StoredTopic> check(List<StoredTopic> topics) throws IOException, InterruptedException {
         RestoredRetention retention = new RestoredRetention(node);
         Set<String> present =
-                node.call(Methods.LIST_TOPICS, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
+                node.call(TopicsMethods.LIST, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
                         .map(TopicSummary::getName)
                         .collect(Collectors.toSet());
         List<StoredTopic> checked = new ArrayList<>();
@@ -130,7 +131,7 @@ public final class RestoreFromStore {
             if (present.contains(topic.getName()) && isBegun(topic)) begun.add(topic.getName());
             else
                 node.call(
-                        Methods.CREATE_TOPIC,
+                        TopicsMethods.CREATE,
                         creation(topic).setValidateOnly(true).build());
             checked.add(topic);
         }
@@ -152,7 +153,7 @@ public final class RestoreFromStore {
     private TopicDescription describe(String topic) throws IOException, InterruptedException {
         DescribeTopicRequest request =
                 DescribeTopicRequest.newBuilder().setName(topic).build();
-        return Retries.of(() -> node.call(Methods.DESCRIBE_TOPIC, request)).getTopic();
+        return Retries.of(() -> node.call(TopicsMethods.DESCRIBE, request)).getTopic();
     }
 
     /** See {@link RestoredRetention#check}. */
@@ -183,7 +184,7 @@ public final class RestoreFromStore {
         CutStoredTopicsRequest request = CutStoredTopicsRequest.newBuilder()
                 .addAllFolders(topics.stream().map(StoredTopic::getFolder).toList())
                 .build();
-        return node.call(BackupMethods.CUT_STORED_TOPICS, request, LONG_CALL);
+        return node.call(BackupsMethods.CUT_STORED_TOPICS, request, LONG_CALL);
     }
 
     /**
@@ -198,7 +199,7 @@ public final class RestoreFromStore {
             for (StoredTopic topic : topics)
                 if (!begun.contains(topic.getName()))
                     node.call(
-                            Methods.CREATE_TOPIC,
+                            TopicsMethods.CREATE,
                             creation(topic)
                                     .removeConfig(TIERED)
                                     .putConfig(SIZE_LIMIT, "0")
@@ -282,7 +283,7 @@ public final class RestoreFromStore {
     private RestoredPartition awaitProgress(RestoreStoredPartitionRequest request, long knownOffsets)
             throws InterruptedException {
         while (true) {
-            RestoredPartition now = node.call(BackupMethods.RESTORE_STORED_PARTITION, request, LONG_CALL);
+            RestoredPartition now = node.call(BackupsMethods.RESTORE_STORED_PARTITION, request, LONG_CALL);
             if (!now.getRunning() || now.getEndOffset() > knownOffsets) return now;
         }
     }
@@ -303,7 +304,7 @@ public final class RestoreFromStore {
     }
 
     private void alter(AlterTopicConfigRequest.Builder request) throws IOException, InterruptedException {
-        Retries.of(() -> node.call(Methods.ALTER_CONFIG, request.build()));
+        Retries.of(() -> node.call(TopicsMethods.ALTER_CONFIG, request.build()));
     }
 
     /** Waits until each partition has a leader whose log ends at its offset or later, and returns the ends. */

@@ -1,9 +1,9 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.StoredExtent;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BackupMethods;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +20,7 @@ final class RestoredRetention {
 
     /** Also makes a node without backup support fail. */
     RestoredRetention(AkkordClient node) throws InterruptedException {
-        this.defaults = node.call(BackupMethods.RESTORE_SETTINGS, RestoreSettingsRequest.getDefaultInstance())
+        this.defaults = node.call(BackupsMethods.RESTORE_SETTINGS, RestoreSettingsRequest.getDefaultInstance())
                 .getTopicDefaultsMap();
     }
 

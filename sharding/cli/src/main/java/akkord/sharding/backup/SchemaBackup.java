@@ -3,9 +3,9 @@ package akkord.sharding.backup;
 import akkord.protocol.grpc.v1.BackupSchemas;
 import akkord.protocol.grpc.v1.ExportSchemasRequest;
 import akkord.protocol.grpc.v1.ExportSchemasResponse;
+import akkord.protocol.grpc.v1.SchemasMethods;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.SchemaMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.FileOutputStream;
@@ -53,7 +53,7 @@ final class SchemaBackup {
         try (FileOutputStream bytes = new FileOutputStream(file.toFile());
                 CheckedOutputStream out = new CheckedOutputStream(bytes, new CRC32C());
                 AnswerStream<ExportSchemasRequest, ExportSchemasResponse> pages =
-                        node.stream(SchemaMethods.EXPORT, ExportSchemasRequest.getDefaultInstance())) {
+                        node.stream(SchemasMethods.EXPORT, ExportSchemasRequest.getDefaultInstance())) {
             for (ExportSchemasResponse page = next(pages); page != null; page = next(pages)) {
                 page.writeDelimitedTo(out);
                 summary.setVersions(summary.getVersions() + page.getVersionsCount())

@@ -6,10 +6,10 @@ import akkord.protocol.grpc.v1.ExportSchemasResponse;
 import akkord.protocol.grpc.v1.ImportSchemasRequest;
 import akkord.protocol.grpc.v1.SchemaImport;
 import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.protocol.grpc.v1.SchemasMethods;
 import akkord.protocol.schema.SubjectConfig;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.SchemaMethods;
 import akkord.sharding.client.ServerRefusedException;
 import com.google.common.hash.Hashing;
 import java.io.BufferedInputStream;
@@ -72,7 +72,7 @@ public final class SchemaRestore {
                 }));
         Retries.of(() -> {
             try (AnswerStream<ExportSchemasRequest, ExportSchemasResponse> pages =
-                    node.stream(SchemaMethods.EXPORT, ExportSchemasRequest.getDefaultInstance())) {
+                    node.stream(SchemasMethods.EXPORT, ExportSchemasRequest.getDefaultInstance())) {
                 for (ExportSchemasResponse page = SchemaBackup.next(pages);
                         page != null;
                         page = SchemaBackup.next(pages))
@@ -124,7 +124,7 @@ public final class SchemaRestore {
                 .setNextId(nextId(contents, nowMillis))
                 .build();
         try {
-            Retries.of(() -> node.call(SchemaMethods.IMPORT, request));
+            Retries.of(() -> node.call(SchemasMethods.IMPORT_SCHEMAS, request));
         } catch (ServerRefusedException refused) {
             if (contents.hasSchemas() || !SchemaBackup.meansNoRegistry(refused)) throw refused;
         }
@@ -171,6 +171,6 @@ public final class SchemaRestore {
     }
 
     private void send(ImportSchemasRequest.Builder request) throws IOException, InterruptedException {
-        Retries.of(() -> node.call(SchemaMethods.IMPORT, request.build()));
+        Retries.of(() -> node.call(SchemasMethods.IMPORT_SCHEMAS, request.build()));
     }
 }

@@ -6,16 +6,16 @@ import akkord.protocol.grpc.v1.AlterQuotaRequest;
 import akkord.protocol.grpc.v1.BackupSecurity;
 import akkord.protocol.grpc.v1.BackupSecurityFile;
 import akkord.protocol.grpc.v1.BackupUser;
+import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListQuotasRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.QuotaDescription;
 import akkord.protocol.grpc.v1.QuotaHolder;
 import akkord.protocol.grpc.v1.ReadSecurityRequest;
+import akkord.protocol.grpc.v1.SecurityMethods;
 import akkord.protocol.grpc.v1.UserSummary;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BackupMethods;
-import akkord.sharding.client.SecurityMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class SecurityBackup {
         try {
             all = Retries.of(() -> cluster.running()
                     .get(0)
-                    .call(BackupMethods.READ_SECURITY, ReadSecurityRequest.getDefaultInstance()));
+                    .call(BackupsMethods.READ_SECURITY, ReadSecurityRequest.getDefaultInstance()));
         } catch (ServerRefusedException refused) {
             if (refused.code() != Status.Code.UNIMPLEMENTED) throw refused;
             listener.remark("the cluster runs an older version, so users, ACLs and quotas are left out");
@@ -88,7 +88,7 @@ public final class SecurityBackup {
                         .map(QuotaDescription::getHolder)
                         .collect(Collectors.toSet());
         for (BackupUser user : stored.getUsersList())
-            if (!users.contains(user.getName())) Retries.of(() -> node.call(BackupMethods.RESTORE_USER, user));
+            if (!users.contains(user.getName())) Retries.of(() -> node.call(BackupsMethods.RESTORE_USER, user));
         for (QuotaDescription quota : stored.getQuotasList()) {
             AlterQuotaRequest set = AlterQuotaRequest.newBuilder()
                     .setHolder(quota.getHolder())

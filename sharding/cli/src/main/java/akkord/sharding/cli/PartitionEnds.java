@@ -1,11 +1,12 @@
 package akkord.sharding.cli;
 
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.NodeDescription;
 import akkord.protocol.grpc.v1.PartitionDescription;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import akkord.sharding.client.ServerRefusedException;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ public final class PartitionEnds {
 
     private static Map<Integer, NodeDescription> nodes(AkkordClient client) throws InterruptedException {
         Map<Integer, NodeDescription> nodes = new HashMap<>();
-        client.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance())
+        client.call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance())
                 .getNodesList()
                 .forEach(node -> nodes.put(node.getId(), node));
         return nodes;
@@ -81,7 +82,7 @@ public final class PartitionEnds {
                 DescribeTopicRequest.newBuilder().setName(topic).build();
         try (AkkordClient there = connect.apply(new ServerAddress(leader.getHost(), leader.getGrpcPort()))) {
             List<PartitionDescription> told =
-                    there.call(Methods.DESCRIBE_TOPIC, describe).getTopic().getPartitionsList();
+                    there.call(TopicsMethods.DESCRIBE, describe).getTopic().getPartitionsList();
             byLeader.put(leader.getId(), told);
             return told;
         } catch (ServerRefusedException refused) {

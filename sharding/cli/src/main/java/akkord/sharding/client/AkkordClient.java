@@ -1,13 +1,19 @@
 package akkord.sharding.client;
 
 import akkord.protocol.grpc.v1.ClusterEvent;
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.ConsumeResponse;
+import akkord.protocol.grpc.v1.ConsumerMethods;
+import akkord.protocol.grpc.v1.FetchMethods;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.JoinConsumers;
+import akkord.protocol.grpc.v1.ProducerMethods;
+import akkord.protocol.grpc.v1.QueryMethods;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.grpc.v1.SqlMethods;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
@@ -117,7 +123,9 @@ public final class AkkordClient implements AutoCloseable {
      */
     public ProduceStream produceStream(ProduceStream.Listener listener) {
         return produceStream(
-                Methods.PRODUCE_STREAM, request -> new ProduceStream.Encoded<>(request, same -> same), listener);
+                ProducerMethods.PRODUCE_STREAM,
+                request -> new ProduceStream.Encoded<>(request, same -> same),
+                listener);
     }
 
     <Q, R> ProduceStream produceStream(
@@ -134,17 +142,19 @@ public final class AkkordClient implements AutoCloseable {
     /** Opens a fetch stream at the positions in {@code request}. */
     public AnswerStream<FetchRequest, FetchResponse> fetchStream(FetchRequest request) {
         return new AnswerStream<>(
-                channel.newCall(Methods.FETCH_STREAM, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
+                channel.newCall(FetchMethods.FETCH_STREAM, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
     }
 
     /** Searches for records by content. */
     public AnswerStream<QueryRequest, QueryResponse> query(QueryRequest request) {
-        return new AnswerStream<>(channel.newCall(Methods.QUERY, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
+        return new AnswerStream<>(
+                channel.newCall(QueryMethods.QUERY, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
     }
 
     /** Runs an SQL statement. */
     public AnswerStream<SqlRequest, SqlResponse> sql(SqlRequest request) {
-        return new AnswerStream<>(channel.newCall(Methods.SQL, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
+        return new AnswerStream<>(
+                channel.newCall(SqlMethods.EXECUTE, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
     }
 
     /**
@@ -153,7 +163,9 @@ public final class AkkordClient implements AutoCloseable {
      * @param join the member's group, identity and topics
      */
     public AnswerStream<ConsumeRequest, ConsumeResponse> consume(JoinConsumers join) {
-        return talk(Methods.CONSUME, ConsumeRequest.newBuilder().setJoin(join).build());
+        return talk(
+                ConsumerMethods.CONSUME,
+                ConsumeRequest.newBuilder().setJoin(join).build());
     }
 
     /** Opens a call with one request and a stream of responses. */
@@ -171,7 +183,7 @@ public final class AkkordClient implements AutoCloseable {
         WatchClusterRequest request =
                 WatchClusterRequest.newBuilder().setLast(last).build();
         return new AnswerStream<>(
-                channel.newCall(Methods.WATCH_CLUSTER, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
+                channel.newCall(ClusterMethods.WATCH, CallOptions.DEFAULT), request, ANSWERS_AHEAD, server);
     }
 
     /** Ends the connection, and with it every stream that is still open. */

@@ -1,5 +1,7 @@
 package akkord.sharding.client;
 
+import akkord.protocol.grpc.v1.BatchesMethods;
+import akkord.protocol.grpc.v1.FetchMethods;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
@@ -51,7 +53,7 @@ final class BatchFetchCall extends ClientCall<FetchRequest, FetchResponse> {
         request = first;
         for (PartitionFetch fetch : first.getPartitionsList())
             positions.put(new PartitionName(fetch.getTopic(), fetch.getPartition()), fetch);
-        open(BatchMethods.FETCH, first, new Decoding());
+        open(BatchesMethods.FETCH, first, new Decoding());
     }
 
     @Override
@@ -85,7 +87,7 @@ final class BatchFetchCall extends ClientCall<FetchRequest, FetchResponse> {
     private synchronized boolean continueWithRecords() {
         if (isCancelled) return false;
         open(
-                Methods.FETCH_STREAM,
+                FetchMethods.FETCH_STREAM,
                 request.toBuilder()
                         .clearPartitions()
                         .addAllPartitions(positions.values())

@@ -1,5 +1,6 @@
 package akkord.sharding.client;
 
+import akkord.protocol.grpc.v1.BatchesMethods;
 import akkord.protocol.grpc.v1.BatchesResult;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceBatchesRequest;
@@ -63,7 +64,7 @@ public final class BatchStream implements RequestStream {
                 && !router.layout().getHasRoutingRule()
                 && !router.layout().getRequiresSchemas();
         return takesBatches
-                ? node.produceStream(BatchMethods.PRODUCE, this::encode, listener)
+                ? node.produceStream(BatchesMethods.PRODUCE, this::encode, listener)
                 : node.produceStream(listener);
     }
 

@@ -1,5 +1,6 @@
 package akkord.sharding.client;
 
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.NodeDescription;
 import io.grpc.Status;
@@ -74,8 +75,8 @@ public final class Servers {
     public void learn(AkkordClient node) throws InterruptedException {
         DescribeClusterRequest request = DescribeClusterRequest.getDefaultInstance();
         List<NodeDescription> nodes = (known.size() == 1
-                        ? node.call(Methods.DESCRIBE_CLUSTER, request)
-                        : node.call(Methods.DESCRIBE_CLUSTER, request, ANSWER_WITHIN))
+                        ? node.call(ClusterMethods.DESCRIBE, request)
+                        : node.call(ClusterMethods.DESCRIBE, request, ANSWER_WITHIN))
                 .getNodesList();
         for (NodeDescription other : nodes)
             if (other.getGrpcPort() > 0) known.add(new ServerAddress(other.getHost(), other.getGrpcPort()));

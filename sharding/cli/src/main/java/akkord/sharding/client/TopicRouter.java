@@ -1,6 +1,7 @@
 package akkord.sharding.client;
 
 import akkord.protocol.codec.PartitionHash;
+import akkord.protocol.grpc.v1.BatchesMethods;
 import akkord.protocol.grpc.v1.LocateTopicRequest;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.TopicLayout;
@@ -94,7 +95,7 @@ public final class TopicRouter {
 
     private void locate(AkkordClient node, LocateTopicRequest.Builder request) throws InterruptedException {
         long sentMillis = System.currentTimeMillis();
-        layout = node.call(BatchMethods.LOCATE, request.setTopic(topic).build());
+        layout = node.call(BatchesMethods.LOCATE, request.setTopic(topic).build());
         long nodeMillis = layout.getTimeMs();
         clockOffsetMillis = nodeMillis - Math.max(sentMillis, Math.min(System.currentTimeMillis(), nodeMillis));
         locatedNanos = System.nanoTime();

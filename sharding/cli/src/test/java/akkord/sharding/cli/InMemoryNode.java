@@ -1,8 +1,10 @@
 package akkord.sharding.cli;
 
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.ConfigEntry;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.ConsumeResponse;
+import akkord.protocol.grpc.v1.ConsumerMethods;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CreateTopicResponse;
 import akkord.protocol.grpc.v1.DecodeRecordsRequest;
@@ -12,6 +14,7 @@ import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.DescribeTopicResponse;
 import akkord.protocol.grpc.v1.Failure;
+import akkord.protocol.grpc.v1.FetchMethods;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -21,13 +24,14 @@ import akkord.protocol.grpc.v1.NodeDescription;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.PayloadsMethods;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.grpc.v1.ProducerMethods;
 import akkord.protocol.grpc.v1.RecordPosition;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
-import akkord.sharding.client.Methods;
-import akkord.sharding.client.PayloadMethods;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -94,16 +98,16 @@ final class InMemoryNode implements AutoCloseable {
     InMemoryNode() throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(ServerServiceDefinition.builder("akkord.v1.Topics")
-                        .addMethod(Methods.CREATE_TOPIC, (call, headers) -> on(call, this::create))
-                        .addMethod(Methods.LIST_TOPICS, (call, headers) -> on(call, (request, c) -> list(c)))
-                        .addMethod(Methods.DESCRIBE_TOPIC, (call, headers) -> on(call, this::describe))
+                        .addMethod(TopicsMethods.CREATE, (call, headers) -> on(call, this::create))
+                        .addMethod(TopicsMethods.LIST, (call, headers) -> on(call, (request, c) -> list(c)))
+                        .addMethod(TopicsMethods.DESCRIBE, (call, headers) -> on(call, this::describe))
                         .build())
-                .addService(service(Methods.DESCRIBE_CLUSTER, this::describeCluster))
-                .addService(service(Methods.PRODUCE_STREAM, this::produce))
-                .addService(service(Methods.FETCH_STREAM, this::fetch))
+                .addService(service(ClusterMethods.DESCRIBE, this::describeCluster))
+                .addService(service(ProducerMethods.PRODUCE_STREAM, this::produce))
+                .addService(service(FetchMethods.FETCH_STREAM, this::fetch))
                 .addService(transactions.service())
-                .addService(service(PayloadMethods.DECODE, (request, call) -> decoder.accept(request, call)))
-                .addService(service(Methods.CONSUME, (request, call) -> member.accept(request, call)))
+                .addService(service(PayloadsMethods.DECODE, (request, call) -> decoder.accept(request, call)))
+                .addService(service(ConsumerMethods.CONSUME, (request, call) -> member.accept(request, call)))
                 .build()
                 .start();
         port = server.getPort();

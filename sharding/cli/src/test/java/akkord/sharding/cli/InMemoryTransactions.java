@@ -19,7 +19,7 @@ import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.Transaction;
 import akkord.protocol.grpc.v1.TransactionPartition;
 import akkord.protocol.grpc.v1.TransactionSummary;
-import akkord.sharding.client.Methods;
+import akkord.protocol.grpc.v1.TransactionsMethods;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -51,13 +51,13 @@ final class InMemoryTransactions {
 
     ServerServiceDefinition service() {
         return ServerServiceDefinition.builder("akkord.v1.Transactions")
-                .addMethod(Methods.BEGIN_TRANSACTION, (call, headers) -> InMemoryNode.on(call, this::begin))
-                .addMethod(Methods.COMMIT_TRANSACTION, (call, headers) -> InMemoryNode.on(call, this::commit))
-                .addMethod(Methods.ABORT_TRANSACTION, (call, headers) -> InMemoryNode.on(call, this::abort))
-                .addMethod(Methods.LIST_TRANSACTIONS, (call, headers) -> InMemoryNode.on(call, this::list))
-                .addMethod(Methods.LIST_OPEN_TRANSACTIONS, (call, headers) -> InMemoryNode.on(call, this::listOpen))
-                .addMethod(Methods.DESCRIBE_TRANSACTION, (call, headers) -> InMemoryNode.on(call, this::describe))
-                .addMethod(Methods.FORCE_ABORT, (call, headers) -> InMemoryNode.on(call, this::forceAbort))
+                .addMethod(TransactionsMethods.BEGIN, (call, headers) -> InMemoryNode.on(call, this::begin))
+                .addMethod(TransactionsMethods.COMMIT, (call, headers) -> InMemoryNode.on(call, this::commit))
+                .addMethod(TransactionsMethods.ABORT, (call, headers) -> InMemoryNode.on(call, this::abort))
+                .addMethod(TransactionsMethods.LIST, (call, headers) -> InMemoryNode.on(call, this::list))
+                .addMethod(TransactionsMethods.LIST_OPEN, (call, headers) -> InMemoryNode.on(call, this::listOpen))
+                .addMethod(TransactionsMethods.DESCRIBE, (call, headers) -> InMemoryNode.on(call, this::describe))
+                .addMethod(TransactionsMethods.FORCE_ABORT, (call, headers) -> InMemoryNode.on(call, this::forceAbort))
                 .build();
     }
 

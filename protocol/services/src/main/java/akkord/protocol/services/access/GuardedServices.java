@@ -89,7 +89,8 @@ public final class GuardedServices {
                 : call.bothStreams((Source<Message, NotUsed>) in, streaming);
     }
 
-    private static Object invoke(Object service, Method method, Object in) {
+    /** Calls a method of a generated service interface, and throws what it throws. */
+    public static Object invoke(Object service, Method method, Object in) {
         try {
             return method.invoke(service, in);
         } catch (InvocationTargetException thrown) {

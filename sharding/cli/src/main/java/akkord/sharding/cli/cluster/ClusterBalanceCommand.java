@@ -1,5 +1,6 @@
 package akkord.sharding.cli.cluster;
 
+import akkord.protocol.grpc.v1.BalanceMethods;
 import akkord.protocol.grpc.v1.BalancePlan;
 import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.PauseBalanceRequest;
@@ -10,7 +11,6 @@ import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.BalanceMethods;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;

@@ -2,6 +2,7 @@ package akkord.sharding.cli.cluster;
 
 import akkord.protocol.grpc.v1.CanStopRequest;
 import akkord.protocol.grpc.v1.CanStopResponse;
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
@@ -9,7 +10,6 @@ import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ final class ClusterCanStopCommand implements Callable<Integer> {
         CanStopResponse answer;
         try (AkkordClient client = connection.open()) {
             answer = client.call(
-                    Methods.CAN_STOP,
+                    ClusterMethods.CAN_STOP,
                     CanStopRequest.newBuilder()
                             .setId(node)
                             .setIgnoreLowReplication(ignoreLowReplication)

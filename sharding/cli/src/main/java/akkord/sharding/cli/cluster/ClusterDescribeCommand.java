@@ -1,5 +1,6 @@
 package akkord.sharding.cli.cluster;
 
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.NodeDescription;
@@ -10,7 +11,6 @@ import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ final class ClusterDescribeCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
             DescribeClusterResponse cluster =
-                    client.call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance());
+                    client.call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance());
             PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(cluster));
             else {

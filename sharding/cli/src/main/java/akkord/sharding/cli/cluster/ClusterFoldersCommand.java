@@ -1,5 +1,6 @@
 package akkord.sharding.cli.cluster;
 
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeFoldersRequest;
 import akkord.protocol.grpc.v1.DescribeFoldersResponse;
@@ -12,7 +13,6 @@ import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import java.io.PrintWriter;
 import java.util.List;
@@ -50,7 +50,7 @@ final class ClusterFoldersCommand implements Callable<Integer> {
         for (NodeDescription node : nodes()) {
             try (AkkordClient client = connection.open(new ServerAddress(node.getHost(), node.getGrpcPort()))) {
                 DescribeFoldersResponse described =
-                        client.call(Methods.DESCRIBE_FOLDERS, DescribeFoldersRequest.getDefaultInstance());
+                        client.call(ClusterMethods.DESCRIBE_FOLDERS, DescribeFoldersRequest.getDefaultInstance());
                 described.getFoldersList().forEach(folder -> add(node.getId(), folder, folders, each));
             }
         }
@@ -67,7 +67,7 @@ final class ClusterFoldersCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             List<NodeDescription> nodes =
                     client
-                            .call(Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance())
+                            .call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance())
                             .getNodesList()
                             .stream()
                             .filter(node -> wanted == null ? node.getStatus().equals("up") : node.getId() == wanted)

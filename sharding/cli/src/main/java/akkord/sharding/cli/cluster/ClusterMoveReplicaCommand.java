@@ -1,5 +1,6 @@
 package akkord.sharding.cli.cluster;
 
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.MoveReplicaRequest;
 import akkord.protocol.grpc.v1.NodeDescription;
@@ -7,7 +8,6 @@ import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerAddress;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ final class ClusterMoveReplicaCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open(address())) {
             client.call(
-                    Methods.MOVE_REPLICA,
+                    ClusterMethods.MOVE_REPLICA,
                     MoveReplicaRequest.newBuilder()
                             .setTopic(topic)
                             .setPartition(partition)
@@ -72,8 +72,7 @@ final class ClusterMoveReplicaCommand implements Callable<Integer> {
 
     private ServerAddress address() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
-            for (NodeDescription one : client.call(
-                            Methods.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance())
+            for (NodeDescription one : client.call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance())
                     .getNodesList())
                 if (one.getId() == node) return new ServerAddress(one.getHost(), one.getGrpcPort());
         }

@@ -1,10 +1,10 @@
 package akkord.sharding.cli.cluster;
 
+import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.RemoveNodeRequest;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,7 +41,7 @@ final class ClusterRemoveNodeCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
             client.call(
-                    Methods.REMOVE_NODE,
+                    ClusterMethods.REMOVE_NODE,
                     RemoveNodeRequest.newBuilder().setId(node).build());
             Invocation.out(spec).println("Removed node " + node + ".");
         }

@@ -3,6 +3,7 @@ package akkord.sharding.cli.cluster;
 import akkord.protocol.grpc.v1.DescribeFeaturesRequest;
 import akkord.protocol.grpc.v1.DescribeFeaturesResponse;
 import akkord.protocol.grpc.v1.FeatureDescription;
+import akkord.protocol.grpc.v1.FeaturesMethods;
 import akkord.protocol.grpc.v1.NodeFeatures;
 import akkord.protocol.grpc.v1.UpgradeFeaturesRequest;
 import akkord.sharding.cli.CommandFailedException;
@@ -10,7 +11,6 @@ import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.PrintWriter;
@@ -57,7 +57,7 @@ final class ClusterUpgradeCommand implements Callable<Integer> {
             int wanted = level == 0 ? before.getNewestLevel() : level;
             if (dryRun) printNodes(before, out);
             client.call(
-                    Methods.UPGRADE_FEATURES,
+                    FeaturesMethods.UPGRADE,
                     UpgradeFeaturesRequest.newBuilder()
                             .setLevel(wanted)
                             .setValidateOnly(dryRun)
@@ -70,7 +70,7 @@ final class ClusterUpgradeCommand implements Callable<Integer> {
 
     private static DescribeFeaturesResponse describe(AkkordClient client) throws InterruptedException {
         try {
-            return client.call(Methods.DESCRIBE_FEATURES, DescribeFeaturesRequest.getDefaultInstance());
+            return client.call(FeaturesMethods.DESCRIBE, DescribeFeaturesRequest.getDefaultInstance());
         } catch (ServerRefusedException refused) {
             if (refused.code() != Status.Code.UNIMPLEMENTED) throw refused;
             throw new CommandFailedException("The node at " + client.server()

@@ -5,9 +5,9 @@ import akkord.protocol.grpc.v1.DecodedPayload;
 import akkord.protocol.grpc.v1.DecodedRecord;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
+import akkord.protocol.grpc.v1.PayloadsMethods;
 import akkord.protocol.schemas.wire.Envelope;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.PayloadMethods;
 import akkord.sharding.client.ServerRefusedException;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -112,7 +112,7 @@ public final class RecordDecoder {
         }
         try {
             if (client == null) throw new IllegalStateException("the decoder has no connection");
-            return client.call(PayloadMethods.DECODE, request.build()).getRecordsList();
+            return client.call(PayloadsMethods.DECODE, request.build()).getRecordsList();
         } catch (ServerRefusedException refused) {
             // The caller reconnects, and reads these records again.
             if (refused.isConnectionFailure()) throw refused;

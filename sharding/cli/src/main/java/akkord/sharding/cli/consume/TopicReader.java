@@ -10,12 +10,12 @@ import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.PartitionEnds;
 import akkord.sharding.cli.StartingPoint;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import akkord.sharding.client.Servers;
 import io.grpc.Status;
@@ -145,7 +145,7 @@ final class TopicReader {
     /** Describes the topic. If it was recreated under the same name, reading restarts at its beginning. */
     private TopicDescription described(AkkordClient client) throws InterruptedException {
         TopicDescription described = client.call(
-                        Methods.DESCRIBE_TOPIC,
+                        TopicsMethods.DESCRIBE,
                         DescribeTopicRequest.newBuilder().setName(topic).build())
                 .getTopic();
         if (topicId != null && !topicId.equals(described.getId())) {

@@ -2,12 +2,13 @@ package akkord.sharding.cli.consume;
 
 import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.MeasureTopicsRequest;
+import akkord.protocol.grpc.v1.MonitorMethods;
 import akkord.protocol.grpc.v1.OpenTransaction;
 import akkord.protocol.grpc.v1.PartitionUsage;
 import akkord.protocol.grpc.v1.TopicUsage;
+import akkord.protocol.grpc.v1.TransactionsMethods;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -67,7 +68,8 @@ final class WaitingRecords {
         try {
             MeasureTopicsRequest request =
                     MeasureTopicsRequest.newBuilder().setTopic(topic).build();
-            for (TopicUsage usage : client.call(Methods.MEASURE_TOPICS, request).getTopicsList())
+            for (TopicUsage usage :
+                    client.call(MonitorMethods.MEASURE_TOPICS, request).getTopicsList())
                 report(client, stalled(usage.getPartitionsList()));
         } catch (ServerRefusedException refused) {
             // The reader reports a lost node or a deleted topic itself; the next check tries again.
@@ -122,7 +124,7 @@ final class WaitingRecords {
         try {
             // They are sorted by their first offsets.
             for (OpenTransaction open :
-                    client.call(Methods.LIST_OPEN_TRANSACTIONS, request).getTransactionsList())
+                    client.call(TransactionsMethods.LIST_OPEN, request).getTransactionsList())
                 first.putIfAbsent(open.getPartition(), open);
             return first;
         } catch (ServerRefusedException refused) {

@@ -2,10 +2,10 @@ package akkord.sharding.cli.group;
 
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -40,7 +40,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             for (String name : names) {
                 client.call(
-                        Methods.DELETE_GROUP,
+                        GroupsMethods.DELETE,
                         DeleteGroupRequest.newBuilder()
                                 .setName(name)
                                 .setIfRevision(revision(client, name))
@@ -54,7 +54,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
     /** Keeps a late copy of the request from deleting a later group of this name. */
     private static long revision(AkkordClient client, String name) throws InterruptedException {
         return client.call(
-                        Methods.DESCRIBE_GROUP,
+                        GroupsMethods.DESCRIBE,
                         DescribeGroupRequest.newBuilder().setName(name).build())
                 .getRevision();
     }

@@ -6,8 +6,10 @@ import akkord.protocol.grpc.v1.DescribeGroupResponse;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.GroupMember;
 import akkord.protocol.grpc.v1.GroupOffset;
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.MemberPartition;
 import akkord.protocol.grpc.v1.PartitionDescription;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
@@ -16,7 +18,6 @@ import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import java.io.PrintWriter;
 import java.util.Comparator;
@@ -68,7 +69,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
         DescribeGroupRequest request =
                 DescribeGroupRequest.newBuilder().setName(name).build();
         try (AkkordClient client = connection.open()) {
-            DescribeGroupResponse group = client.call(Methods.DESCRIBE_GROUP, request);
+            DescribeGroupResponse group = client.call(GroupsMethods.DESCRIBE, request);
             PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(group));
             else print(group, ends(client, group), out);
@@ -93,7 +94,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
                 DescribeTopicRequest request =
                         DescribeTopicRequest.newBuilder().setName(topic).build();
                 List<PartitionDescription> known =
-                        client.call(Methods.DESCRIBE_TOPIC, request).getTopic().getPartitionsList();
+                        client.call(TopicsMethods.DESCRIBE, request).getTopic().getPartitionsList();
                 for (PartitionDescription partition : new PartitionEnds(topic, client::at).of(client, known))
                     ends.put(new TopicPartition(topic, partition.getPartition()), partition.getHighWatermark());
             } catch (ServerRefusedException | CommandFailedException unknown) {

@@ -1,6 +1,7 @@
 package akkord.sharding.cli.group;
 
 import akkord.protocol.grpc.v1.GroupSummary;
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
@@ -8,7 +9,6 @@ import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -38,7 +38,7 @@ final class GroupListCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
-            List<GroupSummary> groups = client.call(Methods.LIST_GROUPS, ListGroupsRequest.getDefaultInstance())
+            List<GroupSummary> groups = client.call(GroupsMethods.LIST, ListGroupsRequest.getDefaultInstance())
                     .getGroupsList();
             PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(groups));

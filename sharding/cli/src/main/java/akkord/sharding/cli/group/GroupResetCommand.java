@@ -3,14 +3,17 @@ package akkord.sharding.cli.group;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeGroupResponse;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
+import akkord.protocol.grpc.v1.FetchMethods;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.GroupOffset;
+import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.NewGroupOffset;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
@@ -18,7 +21,6 @@ import akkord.sharding.cli.PartitionEnds;
 import akkord.sharding.cli.StartingPoint;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.util.HashMap;
@@ -101,7 +103,7 @@ final class GroupResetCommand implements Callable<Integer> {
                 Long from = before.get(partition.getPartition());
                 table.row(topic, partition.getPartition(), from == null ? "none" : from, offset);
             }
-            if (!dryRun) client.call(Methods.SET_GROUP_OFFSETS, request.build());
+            if (!dryRun) client.call(GroupsMethods.SET_OFFSETS, request.build());
             table.print(Invocation.out(spec));
         }
         return 0;
@@ -119,7 +121,7 @@ final class GroupResetCommand implements Callable<Integer> {
     private DescribeGroupResponse describe(AkkordClient client) throws InterruptedException {
         try {
             return client.call(
-                    Methods.DESCRIBE_GROUP,
+                    GroupsMethods.DESCRIBE,
                     DescribeGroupRequest.newBuilder().setName(group).build());
         } catch (ServerRefusedException none) {
             if (none.code() != Status.Code.NOT_FOUND) throw none;
@@ -134,7 +136,7 @@ final class GroupResetCommand implements Callable<Integer> {
         DescribeTopicRequest request =
                 DescribeTopicRequest.newBuilder().setName(topic).build();
         List<PartitionDescription> known =
-                client.call(Methods.DESCRIBE_TOPIC, request).getTopic().getPartitionsList();
+                client.call(TopicsMethods.DESCRIBE, request).getTopic().getPartitionsList();
         return new PartitionEnds(topic, client::at).of(client, known);
     }
 
@@ -158,7 +160,7 @@ final class GroupResetCommand implements Callable<Integer> {
                 .setMaxBytes(1)
                 .setUntilEnd(true)
                 .build();
-        PartitionRecords found = client.call(Methods.FETCH, request).getPartitions(0);
+        PartitionRecords found = client.call(FetchMethods.FETCH, request).getPartitions(0);
         if (found.hasError()) throw new CommandFailedException(found.getError().getMessage());
         return found.getRecordsCount() > 0 ? found.getRecords(0).getOffset() : found.getNextOffset();
     }

@@ -1,10 +1,10 @@
 package akkord.sharding.cli.mirror;
 
 import akkord.protocol.grpc.v1.AlterMirrorRequest;
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -75,7 +75,7 @@ final class MirrorAlterCommand implements Callable<Integer> {
         if (skipsLost != null) request.setSkipLostRecords(skipsLost);
         if (request.getAllFields().isEmpty()) throw Invocation.misuse(spec, "Say what to change.");
         try (AkkordClient client = connection.open()) {
-            client.call(MirrorMethods.ALTER, request.setName(name).build(), MirrorCommand.ANSWER_WITHIN);
+            client.call(MirrorsMethods.ALTER, request.setName(name).build(), MirrorCommand.ANSWER_WITHIN);
         }
         Invocation.out(spec).println("Changed mirror " + name + ".");
         return 0;

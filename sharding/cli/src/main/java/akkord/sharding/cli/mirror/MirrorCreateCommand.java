@@ -2,10 +2,10 @@ package akkord.sharding.cli.mirror;
 
 import akkord.protocol.grpc.v1.CreateMirrorRequest;
 import akkord.protocol.grpc.v1.MirrorDescription;
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -109,7 +109,7 @@ final class MirrorCreateCommand implements Callable<Integer> {
                 .setSkipLostRecords(skipsLost)
                 .build();
         try (AkkordClient client = connection.open()) {
-            MirrorDescription mirror = client.call(MirrorMethods.CREATE, request, MirrorCommand.ANSWER_WITHIN);
+            MirrorDescription mirror = client.call(MirrorsMethods.CREATE, request, MirrorCommand.ANSWER_WITHIN);
             PrintWriter out = Invocation.out(spec);
             out.println("Created mirror " + name + ": it copies " + MirrorText.size(mirror.getSummary()) + " from "
                     + servers + ".");

@@ -1,11 +1,11 @@
 package akkord.sharding.cli.mirror;
 
 import akkord.protocol.grpc.v1.DeleteMirrorRequest;
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,7 +41,7 @@ final class MirrorDeleteCommand implements Callable<Integer> {
                 .setDeleteTopics(deletesTopics)
                 .build();
         try (AkkordClient client = connection.open()) {
-            int topics = client.call(MirrorMethods.DELETE, request, MirrorCommand.ANSWER_WITHIN)
+            int topics = client.call(MirrorsMethods.DELETE, request, MirrorCommand.ANSWER_WITHIN)
                     .getDeletedTopicsCount();
             Invocation.out(spec)
                     .println("Deleted mirror " + name + (topics == 0 ? "" : " and " + Quantities.count(topics, "topic"))

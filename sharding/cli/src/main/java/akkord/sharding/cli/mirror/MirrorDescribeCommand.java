@@ -4,6 +4,7 @@ import akkord.protocol.grpc.v1.DescribeMirrorRequest;
 import akkord.protocol.grpc.v1.MirrorDescription;
 import akkord.protocol.grpc.v1.MirrorPartition;
 import akkord.protocol.grpc.v1.MirrorSummary;
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
@@ -11,7 +12,6 @@ import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.StringJoiner;
@@ -53,7 +53,7 @@ final class MirrorDescribeCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             DescribeMirrorRequest request =
                     DescribeMirrorRequest.newBuilder().setName(name).build();
-            MirrorDescription mirror = client.call(MirrorMethods.DESCRIBE, request, MirrorCommand.ANSWER_WITHIN);
+            MirrorDescription mirror = client.call(MirrorsMethods.DESCRIBE, request, MirrorCommand.ANSWER_WITHIN);
             if (output == OutputFormat.JSON) Invocation.out(spec).println(MessageJson.of(mirror));
             else print(mirror, Invocation.out(spec));
         }

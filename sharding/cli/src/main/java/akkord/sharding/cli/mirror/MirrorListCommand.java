@@ -3,13 +3,13 @@ package akkord.sharding.cli.mirror;
 import akkord.protocol.grpc.v1.ListMirrorsRequest;
 import akkord.protocol.grpc.v1.ListMirrorsResponse;
 import akkord.protocol.grpc.v1.MirrorSummary;
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ final class MirrorListCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
             ListMirrorsResponse mirrors = client.call(
-                    MirrorMethods.LIST, ListMirrorsRequest.getDefaultInstance(), MirrorCommand.ANSWER_WITHIN);
+                    MirrorsMethods.LIST, ListMirrorsRequest.getDefaultInstance(), MirrorCommand.ANSWER_WITHIN);
             PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(mirrors));
             else if (mirrors.getMirrorsCount() == 0) out.println("There are no mirrors.");

@@ -1,10 +1,10 @@
 package akkord.sharding.cli.mirror;
 
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.PauseMirrorRequest;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,7 +33,7 @@ final class MirrorPauseCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
             client.call(
-                    MirrorMethods.PAUSE,
+                    MirrorsMethods.PAUSE,
                     PauseMirrorRequest.newBuilder().setName(name).build(),
                     MirrorCommand.ANSWER_WITHIN);
         }

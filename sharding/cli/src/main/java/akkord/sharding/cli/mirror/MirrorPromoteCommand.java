@@ -1,5 +1,6 @@
 package akkord.sharding.cli.mirror;
 
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.PromoteMirrorRequest;
 import akkord.protocol.grpc.v1.PromoteMirrorResponse;
 import akkord.sharding.cli.CommandFailedException;
@@ -8,7 +9,6 @@ import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.queue.Millis;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.PrintWriter;
@@ -95,7 +95,7 @@ final class MirrorPromoteCommand implements Callable<Integer> {
     private static PromoteMirrorResponse attempt(AkkordClient client, PromoteMirrorRequest request)
             throws InterruptedException {
         try {
-            return client.call(MirrorMethods.PROMOTE, request, MirrorCommand.ANSWER_WITHIN);
+            return client.call(MirrorsMethods.PROMOTE, request, MirrorCommand.ANSWER_WITHIN);
         } catch (ServerRefusedException refused) {
             if (refused.code() != Status.Code.UNAVAILABLE && refused.code() != Status.Code.DEADLINE_EXCEEDED)
                 throw refused;

@@ -1,10 +1,10 @@
 package akkord.sharding.cli.mirror;
 
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.ResumeMirrorRequest;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,7 +40,7 @@ final class MirrorResumeCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
             client.call(
-                    MirrorMethods.RESUME,
+                    MirrorsMethods.RESUME,
                     ResumeMirrorRequest.newBuilder()
                             .setName(name)
                             .setDiscard(discards)

@@ -2,6 +2,7 @@ package akkord.sharding.cli.mirror;
 
 import akkord.protocol.grpc.v1.DescribeMirrorRequest;
 import akkord.protocol.grpc.v1.MirrorDescription;
+import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.VerifyMirrorRequest;
 import akkord.protocol.grpc.v1.VerifyMirrorResponse;
 import akkord.sharding.cli.CommandFailedException;
@@ -9,7 +10,6 @@ import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.MirrorMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.PrintWriter;
@@ -86,7 +86,7 @@ final class MirrorVerifyCommand implements Callable<Integer> {
 
     private Collection<String> allTopics(AkkordClient client) throws InterruptedException {
         MirrorDescription mirror = client.call(
-                MirrorMethods.DESCRIBE,
+                MirrorsMethods.DESCRIBE,
                 DescribeMirrorRequest.newBuilder().setName(name).build(),
                 MirrorCommand.ANSWER_WITHIN);
         Set<String> all = new TreeSet<>(mirror.getPromotedTopicsList());
@@ -115,7 +115,7 @@ final class MirrorVerifyCommand implements Callable<Integer> {
         long deadlineNanos = System.nanoTime() + RETRY_AT_MOST.toNanos();
         while (true) {
             try {
-                return client.call(MirrorMethods.VERIFY, request, MirrorCommand.ANSWER_WITHIN);
+                return client.call(MirrorsMethods.VERIFY, request, MirrorCommand.ANSWER_WITHIN);
             } catch (ServerRefusedException refused) {
                 if (refused.code() != Status.Code.UNAVAILABLE || System.nanoTime() - deadlineNanos > 0) throw refused;
             }

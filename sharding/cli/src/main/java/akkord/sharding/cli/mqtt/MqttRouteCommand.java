@@ -2,12 +2,12 @@ package akkord.sharding.cli.mqtt;
 
 import akkord.protocol.grpc.v1.ListMqttRoutesRequest;
 import akkord.protocol.grpc.v1.ListMqttRoutesResponse;
+import akkord.protocol.grpc.v1.MqttMethods;
 import akkord.protocol.grpc.v1.MqttRoute;
 import akkord.protocol.grpc.v1.RemoveMqttRouteRequest;
 import akkord.protocol.grpc.v1.SetMqttRouteRequest;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.cli.security.NodeCall;
-import akkord.sharding.client.MqttMethods;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

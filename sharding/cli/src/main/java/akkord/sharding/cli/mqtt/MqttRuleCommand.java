@@ -1,12 +1,12 @@
 package akkord.sharding.cli.mqtt;
 
 import akkord.protocol.grpc.v1.ListMqttRulesRequest;
+import akkord.protocol.grpc.v1.MqttMethods;
 import akkord.protocol.grpc.v1.MqttRule;
 import akkord.protocol.grpc.v1.RemoveMqttRuleRequest;
 import akkord.protocol.grpc.v1.SetMqttRuleRequest;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.cli.security.NodeCall;
-import akkord.sharding.client.MqttMethods;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

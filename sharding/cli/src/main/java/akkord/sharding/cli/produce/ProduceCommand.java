@@ -6,6 +6,7 @@ import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Escapes;
@@ -17,7 +18,6 @@ import akkord.sharding.cli.output.ProgressLine;
 import akkord.sharding.cli.output.Terminal;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.BatchStream;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.RequestStream;
 import akkord.sharding.client.ServerRefusedException;
 import com.google.protobuf.ByteString;
@@ -232,7 +232,7 @@ public final class ProduceCommand implements Callable<Integer> {
         DescribeTopicRequest describe =
                 DescribeTopicRequest.newBuilder().setName(topic).build();
         try {
-            return client.call(Methods.DESCRIBE_TOPIC, describe).getTopic().getConfigList().stream()
+            return client.call(TopicsMethods.DESCRIBE, describe).getTopic().getConfigList().stream()
                     .filter(entry -> entry.getName().equals("max.message.bytes"))
                     .mapToLong(entry -> Long.parseLong(entry.getValue()))
                     .findAny()

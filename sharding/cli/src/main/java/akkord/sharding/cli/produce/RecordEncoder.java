@@ -3,9 +3,9 @@ package akkord.sharding.cli.produce;
 import akkord.protocol.grpc.v1.EncodePayloadsRequest;
 import akkord.protocol.grpc.v1.EncodePayloadsResponse;
 import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.grpc.v1.PayloadsMethods;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.PayloadMethods;
 import akkord.sharding.client.ServerRefusedException;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class RecordEncoder {
             throws InterruptedException {
         if (request == null) return null;
         try {
-            EncodePayloadsResponse found = client.call(PayloadMethods.ENCODE, request);
+            EncodePayloadsResponse found = client.call(PayloadsMethods.ENCODE, request);
             if (!found.getError().isEmpty())
                 throw run.endedBy("Schema " + found.getSchemaId() + ": " + found.getError() + ".");
             return request.toBuilder().setSchemaId(found.getSchemaId()).build();
@@ -110,7 +110,7 @@ final class RecordEncoder {
         if (schema == null || json.isEmpty()) return new Encoded(json, "");
         try {
             EncodePayloadsResponse response = client.call(
-                    PayloadMethods.ENCODE, schema.toBuilder().addAllJson(json).build());
+                    PayloadsMethods.ENCODE, schema.toBuilder().addAllJson(json).build());
             return new Encoded(
                     response.getPayloadsList(),
                     "has a " + part + " that does not match schema " + response.getSchemaId() + ": "

@@ -6,9 +6,9 @@ import akkord.protocol.grpc.v1.CommitTransactionRequest;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Transaction;
+import akkord.protocol.grpc.v1.TransactionsMethods;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ProduceStream;
 import akkord.sharding.client.RequestStream;
 import akkord.sharding.client.ServerRefusedException;
@@ -77,7 +77,7 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
         AkkordClient node = servers.any();
         while (true) {
             try {
-                Transaction begun = node.call(Methods.BEGIN_TRANSACTION, begin).getTransaction();
+                Transaction begun = node.call(TransactionsMethods.BEGIN, begin).getTransaction();
                 return new TransactionalStream(servers, node, begun, timeout, listener);
             } catch (ServerRefusedException refused) {
                 if (!Servers.isAway(refused) || System.nanoTime() - end > 0) {
@@ -166,7 +166,7 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
             if (isOver) awaitEndOfProcess();
             while (!isOver) {
                 try {
-                    node.call(Methods.COMMIT_TRANSACTION, commit);
+                    node.call(TransactionsMethods.COMMIT, commit);
                     isOver = true;
                 } catch (ServerRefusedException lost) {
                     mayBeCommitted |= !isRefusal(lost);
@@ -216,7 +216,7 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
             if (isOver) return COMMITTED;
             isOver = true;
             try {
-                end(Methods.ABORT_TRANSACTION, abort);
+                end(TransactionsMethods.ABORT, abort);
                 return "The transaction was aborted: none of its records can be read.";
             } catch (ServerRefusedException refused) {
                 if (mayBeCommitted) return isRefusal(refused) && isCommitted() ? COMMITTED : NOT_KNOWN;
@@ -235,7 +235,7 @@ final class TransactionalStream implements RequestStream, AutoCloseable {
     private boolean isCommitted() {
         try {
             end(
-                    Methods.COMMIT_TRANSACTION,
+                    TransactionsMethods.COMMIT,
                     CommitTransactionRequest.newBuilder()
                             .setTransaction(latest())
                             .build());

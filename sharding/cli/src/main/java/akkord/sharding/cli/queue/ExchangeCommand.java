@@ -8,6 +8,7 @@ import akkord.protocol.grpc.v1.BindingDefinition;
 import akkord.protocol.grpc.v1.BindingEnd;
 import akkord.protocol.grpc.v1.CreateExchangeRequest;
 import akkord.protocol.grpc.v1.DeleteExchangeRequest;
+import akkord.protocol.grpc.v1.ExchangeAdminMethods;
 import akkord.protocol.grpc.v1.ExchangeDefinition;
 import akkord.protocol.grpc.v1.ListConnectionsRequest;
 import akkord.protocol.grpc.v1.ListConnectionsResponse;
@@ -16,7 +17,7 @@ import akkord.protocol.queue.field.FieldTable;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.cli.security.NodeCall;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.ExchangeMethods;
+import akkord.sharding.client.ExchangePages;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,7 @@ public final class ExchangeCommand {
                 .setVirtualHost(host.name)
                 .setExchange(exchange)
                 .build();
-        node.say(node.ask(ExchangeMethods.CREATE, request), "Exchange " + name + " is ready.");
+        node.say(node.ask(ExchangeAdminMethods.CREATE, request), "Exchange " + name + " is ready.");
     }
 
     @Command(
@@ -83,7 +84,7 @@ public final class ExchangeCommand {
             footer = {"", "Example:", "  akkord exchange list --vhost shop"})
     void list(@Mixin NodeCall node, @Mixin HostOption host) throws InterruptedException {
         try (AkkordClient client = node.open()) {
-            List<ExchangeDefinition> exchanges = ExchangeMethods.exchanges(client, host.name);
+            List<ExchangeDefinition> exchanges = ExchangePages.exchanges(client, host.name);
             Table table = new Table("EXCHANGE", "TYPE", "PROPERTIES");
             for (ExchangeDefinition each : exchanges)
                 table.row(
@@ -109,7 +110,7 @@ public final class ExchangeCommand {
                 .setName(name)
                 .setIfUnused(ifUnused)
                 .build();
-        node.say(node.ask(ExchangeMethods.DELETE, request), "Deleted exchange " + name + ".");
+        node.say(node.ask(ExchangeAdminMethods.DELETE, request), "Deleted exchange " + name + ".");
     }
 
     @Command(
@@ -118,7 +119,7 @@ public final class ExchangeCommand {
             footer = {"", "Example:", "  akkord exchange bind orders --to-queue billing --key 'order.*'"})
     void bind(@Mixin NodeCall node, @Mixin BindingOptions options) throws InterruptedException {
         BindRequest request = options.request();
-        node.say(node.ask(ExchangeMethods.BIND, request), "Bound " + ends(request.getBinding()) + ".");
+        node.say(node.ask(ExchangeAdminMethods.BIND, request), "Bound " + ends(request.getBinding()) + ".");
     }
 
     @Command(
@@ -128,7 +129,7 @@ public final class ExchangeCommand {
     void unbind(@Mixin NodeCall node, @Mixin BindingOptions options) throws InterruptedException {
         BindRequest request = options.request();
         node.say(
-                node.ask(ExchangeMethods.UNBIND, request),
+                node.ask(ExchangeAdminMethods.UNBIND, request),
                 "There is now no such binding of " + ends(request.getBinding()) + ".");
     }
 
@@ -138,7 +139,7 @@ public final class ExchangeCommand {
             footer = {"", "Example:", "  akkord exchange bindings --output json"})
     void bindings(@Mixin NodeCall node, @Mixin HostOption host) throws InterruptedException {
         try (AkkordClient client = node.open()) {
-            List<BindingDefinition> bindings = ExchangeMethods.bindings(client, host.name);
+            List<BindingDefinition> bindings = ExchangePages.bindings(client, host.name);
             Table table = new Table("SOURCE", "DESTINATION", "KEY", "ARGUMENTS");
             for (BindingDefinition each : bindings)
                 table.row(
@@ -156,7 +157,7 @@ public final class ExchangeCommand {
             footer = {"", "Example:", "  akkord exchange connections"})
     void connections(@Mixin NodeCall node) throws InterruptedException {
         ListConnectionsResponse all =
-                node.ask(ExchangeMethods.LIST_CONNECTIONS, ListConnectionsRequest.getDefaultInstance());
+                node.ask(ExchangeAdminMethods.LIST_CONNECTIONS, ListConnectionsRequest.getDefaultInstance());
         Table table = new Table(
                 "NODE", "PEER", "PROTOCOL", "USER", "VHOST", "NAME", "CHANNELS", "CONSUMERS", "PUBLISHED", "STATE");
         for (MessagingConnection each : all.getConnectionsList())

@@ -1,6 +1,7 @@
 package akkord.sharding.cli.queue;
 
 import akkord.protocol.grpc.v1.CreateQueueRequest;
+import akkord.protocol.grpc.v1.QueueAdminMethods;
 import akkord.protocol.grpc.v1.QueueSummary;
 import akkord.protocol.queue.OptionValues;
 import akkord.protocol.queue.QueueOption;
@@ -9,7 +10,6 @@ import akkord.protocol.services.queue.proto.QueueProtos;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.QueueMethods;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +70,7 @@ final class QueueCreateCommand implements Callable<Integer> {
                 .setSettings(QueueProtos.settings(options()))
                 .build();
         try (AkkordClient client = connection.open()) {
-            QueueSummary queue = client.call(QueueMethods.CREATE, request).getQueue();
+            QueueSummary queue = client.call(QueueAdminMethods.CREATE, request).getQueue();
             boolean hasOtherName =
                     !queue.getTopic().isEmpty() && !queue.getTopic().equals(name);
             Invocation.out(spec)

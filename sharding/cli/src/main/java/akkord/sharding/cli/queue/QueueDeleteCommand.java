@@ -1,11 +1,11 @@
 package akkord.sharding.cli.queue;
 
 import akkord.protocol.grpc.v1.DeleteQueueRequest;
+import akkord.protocol.grpc.v1.QueueAdminMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.QueueMethods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -48,7 +48,7 @@ final class QueueDeleteCommand implements Callable<Integer> {
                         .setIfUnused(ifUnused)
                         .setIfEmpty(ifEmpty)
                         .build();
-                long removed = client.call(QueueMethods.DELETE, request).getRemoved();
+                long removed = client.call(QueueAdminMethods.DELETE, request).getRemoved();
                 Invocation.out(spec)
                         .println("Deleted queue " + name + " with " + Quantities.count(removed, "ready message") + ".");
             }

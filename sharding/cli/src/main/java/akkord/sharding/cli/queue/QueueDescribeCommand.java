@@ -1,6 +1,7 @@
 package akkord.sharding.cli.queue;
 
 import akkord.protocol.grpc.v1.DescribeQueueRequest;
+import akkord.protocol.grpc.v1.QueueAdminMethods;
 import akkord.protocol.grpc.v1.QueueSettings;
 import akkord.protocol.grpc.v1.QueueStatistics;
 import akkord.protocol.grpc.v1.QueueSummary;
@@ -15,7 +16,6 @@ import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.QueueMethods;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,7 +52,8 @@ final class QueueDescribeCommand implements Callable<Integer> {
         DescribeQueueRequest request =
                 DescribeQueueRequest.newBuilder().setName(name).build();
         try (AkkordClient client = connection.open()) {
-            QueueSummary queue = client.call(QueueMethods.DESCRIBE, request).getQueue();
+            QueueSummary queue =
+                    client.call(QueueAdminMethods.DESCRIBE, request).getQueue();
             if (output == OutputFormat.JSON) Invocation.out(spec).println(MessageJson.of(queue));
             else print(queue, Invocation.out(spec));
         }

@@ -1,13 +1,13 @@
 package akkord.sharding.cli.queue;
 
 import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
+import akkord.protocol.grpc.v1.ExchangeAdminMethods;
+import akkord.protocol.grpc.v1.QueueAdminMethods;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.ExchangeMethods;
-import akkord.sharding.client.QueueMethods;
 import akkord.sharding.client.ServerRefusedException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -97,16 +97,20 @@ final class QueueImportCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             out.println("Imported "
                     + summary(
-                            send(client, ExchangeMethods.CREATE_HOST, hosts, each -> "virtual host " + each.getName()),
                             send(
                                     client,
-                                    ExchangeMethods.CREATE,
+                                    ExchangeAdminMethods.CREATE_HOST,
+                                    hosts,
+                                    each -> "virtual host " + each.getName()),
+                            send(
+                                    client,
+                                    ExchangeAdminMethods.CREATE,
                                     wanted.exchanges,
                                     each -> "exchange " + each.getExchange().getName()),
-                            send(client, QueueMethods.CREATE, wanted.queues, each -> "queue " + each.getName()),
+                            send(client, QueueAdminMethods.CREATE, wanted.queues, each -> "queue " + each.getName()),
                             send(
                                     client,
-                                    ExchangeMethods.BIND,
+                                    ExchangeAdminMethods.BIND,
                                     wanted.bindings,
                                     each -> "the binding of " + ExchangeCommand.ends(each.getBinding()))));
         }

@@ -2,6 +2,7 @@ package akkord.sharding.cli.queue;
 
 import akkord.protocol.grpc.v1.ListQueuesRequest;
 import akkord.protocol.grpc.v1.MeasureQueuesRequest;
+import akkord.protocol.grpc.v1.QueueAdminMethods;
 import akkord.protocol.grpc.v1.QueueStatistics;
 import akkord.protocol.grpc.v1.QueueSummary;
 import akkord.sharding.cli.Connection;
@@ -10,7 +11,6 @@ import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.QueueMethods;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ final class QueueListCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
-            List<QueueSummary> listed = client.call(QueueMethods.LIST, ListQueuesRequest.getDefaultInstance())
+            List<QueueSummary> listed = client.call(QueueAdminMethods.LIST, ListQueuesRequest.getDefaultInstance())
                     .getQueuesList();
             List<QueueSummary> queues = onlyNames ? listed : measured(client, listed);
             PrintWriter out = Invocation.out(spec);
@@ -73,7 +73,7 @@ final class QueueListCommand implements Callable<Integer> {
                     .addAllNames(page.stream().map(QueueSummary::getName).toList())
                     .build();
             List<QueueSummary> counted =
-                    client.call(QueueMethods.MEASURE, request).getQueuesList();
+                    client.call(QueueAdminMethods.MEASURE, request).getQueuesList();
             for (int i = 0; i < page.size(); i++) {
                 QueueSummary queue = counted.get(i);
                 if (!queue.hasError()) measured.add(queue);

@@ -1,11 +1,11 @@
 package akkord.sharding.cli.queue;
 
 import akkord.protocol.grpc.v1.PurgeQueueRequest;
+import akkord.protocol.grpc.v1.QueueAdminMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.QueueMethods;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +34,7 @@ final class QueuePurgeCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         PurgeQueueRequest request = PurgeQueueRequest.newBuilder().setName(name).build();
         try (AkkordClient client = connection.open()) {
-            long removed = client.call(QueueMethods.PURGE, request).getRemoved();
+            long removed = client.call(QueueAdminMethods.PURGE, request).getRemoved();
             Invocation.out(spec)
                     .println("Removed " + Quantities.count(removed, "message") + " from queue " + name + ".");
         }

@@ -3,11 +3,11 @@ package akkord.sharding.cli.queue;
 import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
 import akkord.protocol.grpc.v1.DeleteVirtualHostRequest;
 import akkord.protocol.grpc.v1.DeleteVirtualHostResponse;
+import akkord.protocol.grpc.v1.ExchangeAdminMethods;
 import akkord.protocol.grpc.v1.ListVirtualHostsRequest;
 import akkord.protocol.grpc.v1.ListVirtualHostsResponse;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.security.NodeCall;
-import akkord.sharding.client.ExchangeMethods;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +27,7 @@ final class VirtualHostCommand {
             throws InterruptedException {
         node.say(
                 node.ask(
-                        ExchangeMethods.CREATE_HOST,
+                        ExchangeAdminMethods.CREATE_HOST,
                         CreateVirtualHostRequest.newBuilder().setName(name).build()),
                 "Virtual host " + name + " is ready.");
     }
@@ -38,7 +38,7 @@ final class VirtualHostCommand {
             footer = {"", "Example:", "  akkord exchange vhost list"})
     void list(@Mixin NodeCall node) throws InterruptedException {
         ListVirtualHostsResponse hosts =
-                node.ask(ExchangeMethods.LIST_HOSTS, ListVirtualHostsRequest.getDefaultInstance());
+                node.ask(ExchangeAdminMethods.LIST_HOSTS, ListVirtualHostsRequest.getDefaultInstance());
         node.say(
                 hosts,
                 hosts.getNamesList().stream()
@@ -53,7 +53,7 @@ final class VirtualHostCommand {
     void delete(@Mixin NodeCall node, @Parameters(paramLabel = "NAME", description = "Its name.") String name)
             throws InterruptedException {
         DeleteVirtualHostResponse deleted = node.ask(
-                ExchangeMethods.DELETE_HOST,
+                ExchangeAdminMethods.DELETE_HOST,
                 DeleteVirtualHostRequest.newBuilder().setName(name).build());
         node.say(
                 deleted,

@@ -2,8 +2,8 @@ package akkord.sharding.cli.schema;
 
 import akkord.protocol.grpc.v1.CheckSchemaRequest;
 import akkord.protocol.grpc.v1.CheckSchemaResponse;
+import akkord.protocol.grpc.v1.SchemasMethods;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.client.SchemaMethods;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class SchemaCheckCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         CheckSchemaResponse verdict = call.ask(
-                SchemaMethods.CHECK,
+                SchemasMethods.CHECK,
                 CheckSchemaRequest.newBuilder()
                         .setSubject(schema.subject())
                         .setSchema(schema.read(call))

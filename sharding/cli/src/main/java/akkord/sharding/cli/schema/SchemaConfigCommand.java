@@ -3,10 +3,10 @@ package akkord.sharding.cli.schema;
 import akkord.protocol.grpc.v1.GetSchemaSettingsRequest;
 import akkord.protocol.grpc.v1.GetSchemaSettingsResponse;
 import akkord.protocol.grpc.v1.SchemaSettings;
+import akkord.protocol.grpc.v1.SchemasMethods;
 import akkord.protocol.grpc.v1.UpdateSchemaSettingsRequest;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.SchemaMethods;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.Callable;
@@ -74,7 +74,7 @@ final class SchemaConfigCommand implements Callable<Integer> {
         try (AkkordClient node = call.open()) {
             if (reset || resetMode || !set.getAllFields().isEmpty())
                 node.call(
-                        SchemaMethods.UPDATE_SETTINGS,
+                        SchemasMethods.UPDATE_SETTINGS,
                         UpdateSchemaSettingsRequest.newBuilder()
                                 .setSubject(subject)
                                 .setSet(set)
@@ -83,7 +83,7 @@ final class SchemaConfigCommand implements Callable<Integer> {
                                 .setForce(force)
                                 .build());
             print(node.call(
-                    SchemaMethods.GET_SETTINGS,
+                    SchemasMethods.GET_SETTINGS,
                     GetSchemaSettingsRequest.newBuilder().setSubject(subject).build()));
         }
         return 0;

@@ -2,9 +2,9 @@ package akkord.sharding.cli.schema;
 
 import akkord.protocol.grpc.v1.DeleteSchemaRequest;
 import akkord.protocol.grpc.v1.DeleteSchemaResponse;
+import akkord.protocol.grpc.v1.SchemasMethods;
 import akkord.protocol.schema.SubjectVersion;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.SchemaMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.util.concurrent.Callable;
@@ -53,7 +53,7 @@ final class SchemaDeleteCommand implements Callable<Integer> {
                 .setVersion(version == null ? 0 : call.version(version));
         DeleteSchemaResponse deleted;
         try (AkkordClient node = call.open()) {
-            deleted = permanent ? deletePermanently(node, request) : node.call(SchemaMethods.DELETE, request.build());
+            deleted = permanent ? deletePermanently(node, request) : node.call(SchemasMethods.DELETE, request.build());
         }
         call.print(
                 deleted,
@@ -70,11 +70,11 @@ final class SchemaDeleteCommand implements Callable<Integer> {
     private static DeleteSchemaResponse deletePermanently(AkkordClient node, DeleteSchemaRequest.Builder request)
             throws InterruptedException {
         try {
-            DeleteSchemaResponse soft = node.call(SchemaMethods.DELETE, request.build());
+            DeleteSchemaResponse soft = node.call(SchemasMethods.DELETE, request.build());
             if (request.getVersion() == SubjectVersion.LATEST) request.setVersion(soft.getVersions(0));
         } catch (ServerRefusedException refused) {
             if (refused.code() != Status.Code.NOT_FOUND) throw refused;
         }
-        return node.call(SchemaMethods.DELETE, request.setPermanent(true).build());
+        return node.call(SchemasMethods.DELETE, request.setPermanent(true).build());
     }
 }

@@ -4,7 +4,7 @@ import akkord.protocol.grpc.v1.GetSchemaRequest;
 import akkord.protocol.grpc.v1.GetSchemaResponse;
 import akkord.protocol.grpc.v1.GetSchemaVersionRequest;
 import akkord.protocol.grpc.v1.SchemaVersion;
-import akkord.sharding.client.SchemaMethods;
+import akkord.protocol.grpc.v1.SchemasMethods;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ final class SchemaGetCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (id != null && subject == null) {
             GetSchemaResponse found = call.ask(
-                    SchemaMethods.GET,
+                    SchemasMethods.GET,
                     GetSchemaRequest.newBuilder()
                             .setId(id)
                             .setWithSubjects(true)
@@ -57,7 +57,7 @@ final class SchemaGetCommand implements Callable<Integer> {
             call.print(found, found.getSchema().getText().stripTrailing());
         } else if (id == null && subject != null) {
             SchemaVersion found = call.ask(
-                    SchemaMethods.GET_VERSION,
+                    SchemasMethods.GET_VERSION,
                     GetSchemaVersionRequest.newBuilder()
                             .setSubject(subject)
                             .setVersion(call.version(Objects.requireNonNullElse(version, "latest")))

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.config.TextFile;
 import akkord.protocol.grpc.v1.ImportSchemasRequest;
+import akkord.protocol.grpc.v1.SchemasMethods;
 import akkord.protocol.services.registry.remote.RegistryImport;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.SchemaMethods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.IOException;
@@ -76,7 +76,7 @@ final class SchemaImportCommand implements Callable<Integer> {
         int copied;
         try (AkkordClient node = connection.open()) {
             // fails early if the node cannot be reached, or the user lacks the right
-            node.call(SchemaMethods.IMPORT, ImportSchemasRequest.getDefaultInstance());
+            node.call(SchemasMethods.IMPORT_SCHEMAS, ImportSchemasRequest.getDefaultInstance());
             copied = new RegistryImport(source, authorization, request -> send(node, request), this::leaveOut)
                     .run(dropContracts);
         }
@@ -89,7 +89,7 @@ final class SchemaImportCommand implements Callable<Integer> {
 
     private static @Nullable String send(AkkordClient node, ImportSchemasRequest request) throws InterruptedException {
         try {
-            node.call(SchemaMethods.IMPORT, request);
+            node.call(SchemasMethods.IMPORT_SCHEMAS, request);
             return null;
         } catch (ServerRefusedException refused) {
             if (refused.code() != Status.Code.INVALID_ARGUMENT && refused.code() != Status.Code.FAILED_PRECONDITION)

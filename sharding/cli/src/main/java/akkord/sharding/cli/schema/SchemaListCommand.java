@@ -6,9 +6,9 @@ import akkord.protocol.grpc.v1.ListSchemaVersionsResponse;
 import akkord.protocol.grpc.v1.ListSubjectsRequest;
 import akkord.protocol.grpc.v1.ListSubjectsResponse;
 import akkord.protocol.grpc.v1.SchemaVersion;
+import akkord.protocol.grpc.v1.SchemasMethods;
 import akkord.protocol.grpc.v1.SubjectSummary;
 import akkord.sharding.cli.output.Table;
-import akkord.sharding.client.SchemaMethods;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ final class SchemaListCommand implements Callable<Integer> {
 
     private void listSubjects(DeletedSchemas deleted) throws InterruptedException {
         List<SubjectSummary> subjects = call.all(
-                SchemaMethods.LIST_SUBJECTS,
+                SchemasMethods.LIST_SUBJECTS,
                 ListSubjectsRequest.newBuilder().setDeleted(deleted).build(),
                 ListSubjectsResponse::getSubjectsList);
         Table table = new Table("SUBJECT", "TYPE", "VERSIONS", "LATEST", "ID", "COMPATIBILITY", "STATE");
@@ -62,7 +62,7 @@ final class SchemaListCommand implements Callable<Integer> {
 
     private void listVersions(String name, DeletedSchemas deleted) throws InterruptedException {
         List<SchemaVersion> versions = call.all(
-                SchemaMethods.LIST_VERSIONS,
+                SchemasMethods.LIST_VERSIONS,
                 ListSchemaVersionsRequest.newBuilder()
                         .setSubject(name)
                         .setDeleted(deleted)

@@ -2,7 +2,7 @@ package akkord.sharding.cli.schema;
 
 import akkord.protocol.grpc.v1.RegisterSchemaRequest;
 import akkord.protocol.grpc.v1.SchemaVersion;
-import akkord.sharding.client.SchemaMethods;
+import akkord.protocol.grpc.v1.SchemasMethods;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,7 +35,7 @@ final class SchemaRegisterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         SchemaVersion version = call.ask(
-                SchemaMethods.REGISTER,
+                SchemasMethods.REGISTER,
                 RegisterSchemaRequest.newBuilder()
                         .setSubject(schema.subject())
                         .setSchema(schema.read(call))

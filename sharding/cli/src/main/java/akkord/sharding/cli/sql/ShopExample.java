@@ -2,12 +2,13 @@ package akkord.sharding.cli.sql;
 
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.ProducerMethods;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.Methods;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.PrintWriter;
@@ -94,7 +95,7 @@ public final class ShopExample {
         ProduceRequest.Builder request = ProduceRequest.newBuilder().setTopic(EVENTS);
         long now = System.currentTimeMillis();
         for (int i = 0; i < count; i++) request.addRecords(events.next(now));
-        var response = client.call(Methods.PRODUCE, request.build());
+        var response = client.call(ProducerMethods.PRODUCE, request.build());
         if (response.hasError()) throw ServerRefusedException.of(response.getError());
         return count;
     }
@@ -114,7 +115,7 @@ public final class ShopExample {
     private static void createTopic(AkkordClient client) throws InterruptedException {
         try {
             client.call(
-                    Methods.CREATE_TOPIC,
+                    TopicsMethods.CREATE,
                     CreateTopicRequest.newBuilder()
                             .setName(EVENTS)
                             .setPartitions(4)

@@ -2,10 +2,10 @@ package akkord.sharding.cli.topic;
 
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,8 +63,8 @@ final class TopicAlterCommand implements Callable<Integer> {
         if (!config && partitions == 0)
             throw Invocation.misuse(spec, "Say what to change: --config, --delete-config or --partitions.");
         try (AkkordClient client = connection.open()) {
-            if (config) client.call(Methods.ALTER_CONFIG, configChange());
-            if (partitions > 0) client.call(Methods.ADD_PARTITIONS, morePartitions());
+            if (config) client.call(TopicsMethods.ALTER_CONFIG, configChange());
+            if (partitions > 0) client.call(TopicsMethods.ADD_PARTITIONS, morePartitions());
         }
         Invocation.out(spec).println((dryRun ? "Would alter topic " : "Altered topic ") + name + ".");
         return 0;

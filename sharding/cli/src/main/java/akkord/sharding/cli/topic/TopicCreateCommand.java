@@ -2,11 +2,11 @@ package akkord.sharding.cli.topic;
 
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -64,7 +64,7 @@ final class TopicCreateCommand implements Callable<Integer> {
                 .setValidateOnly(dryRun)
                 .build();
         try (AkkordClient client = connection.open()) {
-            TopicDescription topic = client.call(Methods.CREATE_TOPIC, request).getTopic();
+            TopicDescription topic = client.call(TopicsMethods.CREATE, request).getTopic();
             int made = dryRun && topic.getPartitionsCount() == 0 ? partitions : topic.getPartitionsCount();
             String counted = made == 0 ? "" : " with " + Quantities.count(made, "partition");
             Invocation.out(spec).println((dryRun ? "Would create topic " : "Created topic ") + name + counted + ".");

@@ -1,10 +1,10 @@
 package akkord.sharding.cli.topic;
 
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -37,7 +37,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
             for (String name : names) {
                 DeleteTopicRequest request =
                         DeleteTopicRequest.newBuilder().setName(name).build();
-                client.call(Methods.DELETE_TOPIC, request);
+                client.call(TopicsMethods.DELETE, request);
                 Invocation.out(spec).println("Deleted topic " + name + ".");
             }
         }

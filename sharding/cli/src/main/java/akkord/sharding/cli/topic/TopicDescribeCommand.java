@@ -4,6 +4,7 @@ import akkord.protocol.grpc.v1.ConfigEntry;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.PartitionEnds;
@@ -12,7 +13,6 @@ import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -53,7 +53,7 @@ final class TopicDescribeCommand implements Callable<Integer> {
                 DescribeTopicRequest.newBuilder().setName(name).build();
         try (AkkordClient client = connection.open()) {
             TopicDescription known =
-                    client.call(Methods.DESCRIBE_TOPIC, request).getTopic();
+                    client.call(TopicsMethods.DESCRIBE, request).getTopic();
             TopicDescription topic = known.toBuilder()
                     .clearPartitions()
                     .addAllPartitions(

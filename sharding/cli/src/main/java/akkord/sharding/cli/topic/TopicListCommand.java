@@ -2,13 +2,13 @@ package akkord.sharding.cli.topic;
 
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -43,8 +43,7 @@ final class TopicListCommand implements Callable<Integer> {
         ListTopicsRequest request =
                 ListTopicsRequest.newBuilder().setIncludeInternal(internal).build();
         try (AkkordClient client = connection.open()) {
-            List<TopicSummary> topics =
-                    client.call(Methods.LIST_TOPICS, request).getTopicsList();
+            List<TopicSummary> topics = client.call(TopicsMethods.LIST, request).getTopicsList();
             PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(topics));
             else if (topics.isEmpty()) Invocation.err(spec).println("There are no topics.");

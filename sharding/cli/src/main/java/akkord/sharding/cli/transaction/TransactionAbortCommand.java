@@ -3,10 +3,10 @@ package akkord.sharding.cli.transaction;
 import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.HangingTransaction;
+import akkord.protocol.grpc.v1.TransactionsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -53,7 +53,9 @@ final class TransactionAbortCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ForceAbortRequest request = request();
         try (AkkordClient client = connection.open()) {
-            client.call(Methods.FORCE_ABORT, request.hasHanging() ? request : ofOpenTransaction(client, request));
+            client.call(
+                    TransactionsMethods.FORCE_ABORT,
+                    request.hasHanging() ? request : ofOpenTransaction(client, request));
             Invocation.out(spec)
                     .println(
                             request.hasHanging()
@@ -69,7 +71,7 @@ final class TransactionAbortCommand implements Callable<Integer> {
         DescribeTransactionRequest describe = DescribeTransactionRequest.newBuilder()
                 .setTransactionalId(request.getTransactionalId())
                 .build();
-        long startedMillis = client.call(Methods.DESCRIBE_TRANSACTION, describe)
+        long startedMillis = client.call(TransactionsMethods.DESCRIBE, describe)
                 .getTransaction()
                 .getStartedMs();
         return request.toBuilder().setIfStartedMs(startedMillis).build();

@@ -4,13 +4,13 @@ import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.DescribeTransactionResponse;
 import akkord.protocol.grpc.v1.TransactionPartition;
 import akkord.protocol.grpc.v1.TransactionSummary;
+import akkord.protocol.grpc.v1.TransactionsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +48,7 @@ final class TransactionDescribeCommand implements Callable<Integer> {
         DescribeTransactionRequest request =
                 DescribeTransactionRequest.newBuilder().setTransactionalId(id).build();
         try (AkkordClient client = connection.open()) {
-            DescribeTransactionResponse described = client.call(Methods.DESCRIBE_TRANSACTION, request);
+            DescribeTransactionResponse described = client.call(TransactionsMethods.DESCRIBE, request);
             PrintWriter out = Invocation.out(spec);
             if (output == OutputFormat.JSON) out.println(MessageJson.of(described));
             else print(described, out);

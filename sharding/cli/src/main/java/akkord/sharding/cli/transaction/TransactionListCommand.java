@@ -4,13 +4,13 @@ import akkord.protocol.grpc.v1.ListOpenTransactionsRequest;
 import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.OpenTransaction;
 import akkord.protocol.grpc.v1.TransactionSummary;
+import akkord.protocol.grpc.v1.TransactionsMethods;
 import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.output.MessageJson;
 import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.Methods;
 import com.google.protobuf.Message;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -55,11 +55,11 @@ final class TransactionListCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             if (topic == null) {
                 List<TransactionSummary> all = client.call(
-                                Methods.LIST_TRANSACTIONS, ListTransactionsRequest.getDefaultInstance())
+                                TransactionsMethods.LIST, ListTransactionsRequest.getDefaultInstance())
                         .getTransactionsList();
                 print(all, table(all), "There are no transactions.");
             } else {
-                List<OpenTransaction> open = client.call(Methods.LIST_OPEN_TRANSACTIONS, inTopic(topic))
+                List<OpenTransaction> open = client.call(TransactionsMethods.LIST_OPEN, inTopic(topic))
                         .getTransactionsList();
                 print(open, openTable(open), "No transaction is open there.");
             }

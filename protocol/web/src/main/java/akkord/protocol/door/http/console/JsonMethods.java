@@ -11,17 +11,19 @@ import akkord.protocol.door.http.Json;
 import akkord.protocol.door.http.Route;
 import akkord.protocol.door.http.Schema;
 import akkord.protocol.door.http.ServerEvent;
+import akkord.protocol.services.access.GuardedServices;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Internal;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Makes a route of a gRPC method: messages in protobuf's mapping to JSON, a stream of answers as Server-Sent Events. */
 final class JsonMethods {
@@ -30,30 +32,37 @@ final class JsonMethods {
 
     private JsonMethods() {}
 
-    static <S, Q extends Message, A extends Message> Route unary(
-            Class<S> service, String name, Supplier<Q> empty, BiFunction<S, Q, CompletionStage<A>> method) {
-        return route(service, name).answers(Schema.OBJECT, Json.TYPE).to(call -> method.apply(
-                        call.service(service), request(call, empty.get()))
+    /** @param names methods of the service that take one request, separated by spaces */
+    static Stream<Route> routes(Class<?> service, String names) {
+        return Stream.of(names.split(" ")).map(name -> route(service, name));
+    }
+
+    @SuppressWarnings("unchecked") // a generated method returns a stage or a source of messages
+    private static Route route(Class<?> service, String name) {
+        String path = service.getSimpleName() + "/" + name;
+        Method method = Stream.of(service.getMethods())
+                .filter(each -> each.getName().equalsIgnoreCase(name))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException("there is no gRPC method " + path));
+        Route.Builder route = Route.post(
+                        "/console/api/" + path, "For the console: the gRPC method " + path + " as JSON")
+                .accepts(Schema.OBJECT, Json.TYPE);
+        if (method.getReturnType() == Source.class)
+            return route.answers(Schema.TEXT, ServerEvent.TYPE).to(call -> {
+                var answers = (Source<Message, NotUsed>) invoke(call, method);
+                return CompletableFuture.completedFuture(
+                        call.events(answers.map(answer -> new ServerEvent("", "", json(answer)))));
+            });
+        return route.answers(Schema.OBJECT, Json.TYPE).to(call -> ((CompletionStage<Message>) invoke(call, method))
                 .thenApply(answer -> HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, json(answer))));
     }
 
-    static <S, Q extends Message, A extends Message> Route streaming(
-            Class<S> service, String name, Supplier<Q> empty, BiFunction<S, Q, Source<A, NotUsed>> method) {
-        return route(service, name).answers(Schema.TEXT, ServerEvent.TYPE).to(call -> {
-            Source<A, NotUsed> answers = method.apply(call.service(service), request(call, empty.get()));
-            return CompletableFuture.completedFuture(
-                    call.events(answers.map(answer -> new ServerEvent("", "", json(answer)))));
-        });
+    private static Object invoke(HttpCall call, Method method) {
+        Message empty = Internal.getDefaultInstance(method.getParameterTypes()[0].asSubclass(Message.class));
+        return GuardedServices.invoke(call.service(method.getDeclaringClass()), method, request(call, empty));
     }
 
-    private static Route.Builder route(Class<?> service, String name) {
-        String method = service.getSimpleName() + "/" + name;
-        return Route.post("/console/api/" + method, "For the console: the gRPC method " + method + " as JSON")
-                .accepts(Schema.OBJECT, Json.TYPE);
-    }
-
-    @SuppressWarnings("unchecked") // a message's builder builds its own type
-    private static <Q extends Message> Q request(HttpCall call, Q empty) {
+    private static Message request(HttpCall call, Message empty) {
         Message.Builder request = empty.newBuilderForType();
         try {
             // Through the door's own parser first, which is strict and bounded; protobuf's is neither.
@@ -64,7 +73,7 @@ final class JsonMethods {
             throw new HttpError(
                     422, "the body is no " + empty.getDescriptorForType().getName() + ": " + wrong.getMessage());
         }
-        return (Q) request.build();
+        return request.build();
     }
 
     /** Protobuf's parser would work out all digits of "1e99999999" before it finds that too large. */
