@@ -28,8 +28,8 @@ import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.PostedRecord;
 import akkord.protocol.services.client.Publisher;
-import akkord.protocol.services.client.QueueEvent;
 import akkord.protocol.services.client.Receipt;
+import akkord.protocol.services.client.ShareGroupEvent;
 import akkord.protocol.services.client.StreamPosition;
 import akkord.protocol.services.client.TailEvent;
 import akkord.protocol.services.client.TopicCalls;
@@ -168,10 +168,10 @@ public final class LineDoor implements Door {
                     TopicPartition partition = new TopicPartition(topic, Integer.parseInt(words.get(1)));
                     return List.of(new Acknowledgement(partition, offset, offset, AckType.valueOf(words.get(0))));
                 })
-                .via(client.queue(group, List.of(topic), Optional.of(TopicCalls.EARLIEST), 1))
-                .map(event -> event instanceof QueueEvent.Delivery delivery
+                .via(client.shareGroup(group, List.of(topic), Optional.of(TopicCalls.EARLIEST), 1))
+                .map(event -> event instanceof ShareGroupEvent.Delivery delivery
                         ? "DELIVERY " + text(delivery.record()) + " #" + delivery.count()
-                        : ((QueueEvent.Confirmation) event)
+                        : ((ShareGroupEvent.Confirmation) event)
                                 .refusal()
                                 .map(why -> "REFUSED " + why)
                                 .orElse("CONFIRMED"));

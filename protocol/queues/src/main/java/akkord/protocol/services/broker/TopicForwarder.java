@@ -17,7 +17,7 @@ import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.UserIds;
 import akkord.protocol.services.client.Acknowledgement;
 import akkord.protocol.services.client.CallFailure;
-import akkord.protocol.services.client.QueueEvent;
+import akkord.protocol.services.client.ShareGroupEvent;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.queue.QueueMessage;
@@ -89,16 +89,16 @@ final class TopicForwarder {
                 .via(broker.context
                         .ownClient()
                         .get()
-                        .queue(group(link), List.of(topic), Optional.of(TopicCalls.LATEST), RECORDS_MAX))
-                .via(leave.<QueueEvent>flow())
-                .collectType(QueueEvent.Delivery.class)
+                        .shareGroup(group(link), List.of(topic), Optional.of(TopicCalls.LATEST), RECORDS_MAX))
+                .via(leave.<ShareGroupEvent>flow())
+                .collectType(ShareGroupEvent.Delivery.class)
                 .groupedWeightedWithin(
                         1 << 20, RECORDS_MAX, delivery -> delivery.record().storedBytes(), Duration.ofMillis(2))
                 .mapAsync(1, this::forward)
                 .runWith(Sink.foreach(acknowledgements.first()::offer), broker.context.system());
     }
 
-    private CompletionStage<List<Acknowledgement>> forward(List<QueueEvent.Delivery> deliveries) {
+    private CompletionStage<List<Acknowledgement>> forward(List<ShareGroupEvent.Delivery> deliveries) {
         List<CompletableFuture<Acknowledgement>> outcomes = deliveries.stream()
                 .map(delivery -> publish(delivery.record(), delivery.partition().partition())
                         .handle((routed, failure) -> failure == null ? AckType.ACCEPT : AckType.RELEASE)

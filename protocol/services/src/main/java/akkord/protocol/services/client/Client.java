@@ -81,13 +81,13 @@ public final class Client implements CallerServices {
     }
 
     /**
-     * Takes records from a queue, as a member of a share group: acknowledgements go in, deliveries and confirmations come out. The
+     * Takes records as a member of a share group: acknowledgements go in, deliveries and confirmations come out. The
      * member leaves when either side ends, and its unacknowledged records are delivered again.
      *
      * @param start where the group begins in a partition that it has never read; if empty, the group's setting decides
      * @param unacknowledgedMax how many records the member may hold; 0 for the default
      */
-    public Flow<List<Acknowledgement>, QueueEvent, NotUsed> queue(
+    public Flow<List<Acknowledgement>, ShareGroupEvent, NotUsed> shareGroup(
             String group, List<String> topics, Optional<Start> start, int unacknowledgedMax) {
         JoinConsumers.Builder join = JoinConsumers.newBuilder()
                 .setDelivery(Delivery.DELIVERY_QUEUE)
@@ -95,7 +95,7 @@ public final class Client implements CallerServices {
                 .addAllTopics(topics)
                 .setMaxRecords(unacknowledgedMax);
         start.ifPresent(join::setStart);
-        return QueueConsumer.flow(service(Consumer.class), join.build(), shared.memory());
+        return ShareGroupConsumer.flow(service(Consumer.class), join.build(), shared.memory());
     }
 
     private TopicTail tail(TopicDescription topic, Set<Integer> partitions, StreamPosition position) {

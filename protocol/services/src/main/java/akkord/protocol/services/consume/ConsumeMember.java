@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   New --join--> Joining --assigned--> Beginning --> Reading --rebalance--> Releasing --released, or too late--> Joining
  * </pre>
- * A stream that joins a queue becomes a {@link QueueMember}.
+ * A stream that joins a queue becomes a {@link ShareMember}.
  */
 final class ConsumeMember extends AbstractBehavior<MemberMessage> {
 
@@ -105,7 +105,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private Behavior<MemberMessage> onRequest(ClientRequest message) {
         boolean joins = phase == Phase.NEW && message.request().hasJoin();
         if (joins && message.request().getJoin().getDelivery() == Delivery.DELIVERY_QUEUE)
-            return QueueMember.create(getContext(), timers, context, answers, message);
+            return ShareMember.create(getContext(), timers, context, answers, message);
         taken = message.taken();
         switch (message.request().getSayCase()) {
             case JOIN -> begin(message.request().getJoin());

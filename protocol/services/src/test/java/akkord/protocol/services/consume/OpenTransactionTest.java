@@ -43,7 +43,7 @@ class OpenTransactionTest {
 
     private final ActorTestKit kit = ActorTestKit.create();
     private final TestProbe<String> asked = kit.createTestProbe();
-    private final QueueBench cluster = new QueueBench();
+    private final ShareBench cluster = new ShareBench();
     private final ActorRef<MemberMessage> member = kit.spawn(ConsumeMember.create(new ConsumeContext(
             new Group(),
             cluster,

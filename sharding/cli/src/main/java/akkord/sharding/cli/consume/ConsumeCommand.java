@@ -240,7 +240,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                 client,
                 join,
                 stream -> queue
-                        ? new QueueReader(stream, printer, Invocation.err(spec), !quiet)
+                        ? new ShareGroupReader(stream, printer, Invocation.err(spec), !quiet)
                         : new GroupReader(topic, stream, printer, Invocation.err(spec), !quiet));
     }
 

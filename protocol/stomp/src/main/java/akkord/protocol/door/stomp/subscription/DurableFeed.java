@@ -18,7 +18,7 @@ import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.net.DoorConnection;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.client.Acknowledgement;
-import akkord.protocol.services.client.QueueEvent;
+import akkord.protocol.services.client.ShareGroupEvent;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.FilterTrie;
@@ -59,7 +59,7 @@ final class DurableFeed implements Feed {
     private final DoorConnection connection;
     private final SessionMemory memory;
     private final SharedKillSwitch leave = KillSwitches.shared("durable-subscription");
-    private final Queue<QueueEvent.Delivery> waiting = new ArrayDeque<>();
+    private final Queue<ShareGroupEvent.Delivery> waiting = new ArrayDeque<>();
     private final Set<Position> held = new TreeSet<>(IN_LOG_ORDER);
     private long waitingBytes;
     private CompletableFuture<Void> hasRoom = completedFuture(null);
@@ -102,7 +102,7 @@ final class DurableFeed implements Feed {
                 .via(leave.<List<Acknowledgement>>flow())
                 .via(declarations
                         .client()
-                        .queue(group.name(), List.of(topic.getName()), Optional.of(TopicCalls.LATEST), prefetch))
+                        .shareGroup(group.name(), List.of(topic.getName()), Optional.of(TopicCalls.LATEST), prefetch))
                 .runWith(
                         Sink.foreachAsync(1, event -> completedFuture(event)
                                 .thenComposeAsync(same -> onEvent(event, listener), connection.executor())),
@@ -119,13 +119,13 @@ final class DurableFeed implements Feed {
         return started;
     }
 
-    private CompletionStage<Void> onEvent(QueueEvent event, Listener listener) {
-        if (event instanceof QueueEvent.Confirmation confirmation) onConfirmed(confirmation, listener);
-        else if (event instanceof QueueEvent.Delivery delivery && !isClosed) onDelivered(delivery, listener);
+    private CompletionStage<Void> onEvent(ShareGroupEvent event, Listener listener) {
+        if (event instanceof ShareGroupEvent.Confirmation confirmation) onConfirmed(confirmation, listener);
+        else if (event instanceof ShareGroupEvent.Delivery delivery && !isClosed) onDelivered(delivery, listener);
         return hasRoom;
     }
 
-    private void onDelivered(QueueEvent.Delivery delivery, Listener listener) {
+    private void onDelivered(ShareGroupEvent.Delivery delivery, Listener listener) {
         Position position =
                 new Position(delivery.partition().partition(), delivery.record().offset());
         if (!keys.matchesAny(delivery.record().keyText())) {
@@ -146,7 +146,7 @@ final class DurableFeed implements Feed {
 
     @Override
     public @Nullable Message poll() {
-        QueueEvent.Delivery next = waiting.poll();
+        ShareGroupEvent.Delivery next = waiting.poll();
         if (next == null) return null;
         memory.release(next.record().storedBytes());
         waitingBytes -= next.record().storedBytes();
@@ -193,7 +193,7 @@ final class DurableFeed implements Feed {
         requests.offer(acknowledgements);
     }
 
-    private void onConfirmed(QueueEvent.Confirmation confirmation, Listener listener) {
+    private void onConfirmed(ShareGroupEvent.Confirmation confirmation, Listener listener) {
         if (confirmation.refusal().isPresent()) {
             fail(unavailable(confirmation.refusal().get()), listener);
             return;

@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a member's acknowledgements and passes them to the keepers of their partitions. The member's actor only. */
-final class QueueAcknowledgements {
+final class ShareAcknowledgements {
 
     static final Refusal UNANSWERED = new Refusal(
             ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -31,10 +31,10 @@ final class QueueAcknowledgements {
 
     private final ShareKeepers keepers;
     private final String memberId;
-    private final QueueReading reading;
+    private final ShareReading reading;
     private final UnacknowledgedRecords given;
 
-    QueueAcknowledgements(ShareKeepers keepers, String memberId, QueueReading reading, UnacknowledgedRecords given) {
+    ShareAcknowledgements(ShareKeepers keepers, String memberId, ShareReading reading, UnacknowledgedRecords given) {
         this.keepers = keepers;
         this.memberId = memberId;
         this.reading = reading;

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /** A queue member's requests to partition leaders, sent as ordinary fetches. Any thread. */
-final class QueueFetch {
+final class ShareFetch {
 
     private static final Start LATEST =
             Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
@@ -40,14 +40,14 @@ final class QueueFetch {
      * @param maxBytes record bytes in a response, unsigned; 0 for the default
      * @param uncommitted whether the group currently also gets the records of open and aborted transactions
      */
-    QueueFetch(Fetch fetch, int maxBytes, BooleanSupplier uncommitted) {
+    ShareFetch(Fetch fetch, int maxBytes, BooleanSupplier uncommitted) {
         this.fetch = fetch;
         this.uncommitted = uncommitted;
         this.maxBytes = maxBytes == 0 ? BYTES_DEFAULT : Integer.toUnsignedLong(maxBytes);
     }
 
     /** Fetches the partitions' readable ranges, for {@link #bounds} and {@link #refused}. */
-    CompletionStage<FetchResponse> ends(List<QueuePartition> partitions) {
+    CompletionStage<FetchResponse> ends(List<SharePartition> partitions) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true);
         partitions.forEach(each -> request.addPartitions(of(each.name, LATEST)));
         return ask(request);
@@ -61,7 +61,7 @@ final class QueueFetch {
      * Waits for records beyond the known ends. Returns the new readable ranges of the partitions that changed; fails as
      * soon as one cannot be read.
      */
-    CompletionStage<Map<TopicPartition, ReadableLog>> news(List<QueuePartition> partitions, Duration atMost) {
+    CompletionStage<Map<TopicPartition, ReadableLog>> news(List<SharePartition> partitions, Duration atMost) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setMaxWaitMs((int) atMost.toMillis());
         partitions.forEach(each -> request.addPartitions(of(
                 each.name,
@@ -75,7 +75,7 @@ final class QueueFetch {
     }
 
     /** The first offset that is not before {@code start}. */
-    CompletionStage<Long> first(QueuePartition partition, Start start) {
+    CompletionStage<Long> first(SharePartition partition, Start start) {
         FetchRequest.Builder request =
                 FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true).addPartitions(of(partition.name, start));
         return ask(request).thenApply(response -> {
@@ -88,14 +88,14 @@ final class QueueFetch {
     }
 
     /** Fetches from the first range's start to about the last range's end. The result may carry an error. */
-    CompletionStage<PartitionRecords> records(QueuePartition partition, List<AcquiredRange> ranges) {
+    CompletionStage<PartitionRecords> records(SharePartition partition, List<AcquiredRange> ranges) {
         long offset = ranges.get(0).firstOffset();
         long span = ranges.get(ranges.size() - 1).lastOffset() - offset + 1;
         FetchRequest.Builder request = FetchRequest.newBuilder()
                 .setMaxBytes((int) Math.min(maxBytes, partition.bytes(span)))
                 .setSkip(SkippedBatches.SKIPPED_BATCHES_MALFORMED)
                 .addPartitions(of(partition.name, at(offset)));
-        return ask(request).thenApply(QueueFetch::only);
+        return ask(request).thenApply(ShareFetch::only);
     }
 
     private static PartitionRecords only(FetchResponse response) {

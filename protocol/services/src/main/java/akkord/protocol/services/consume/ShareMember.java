@@ -25,7 +25,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One stream as a member of its share group: sends heartbeats, reads while the client has demand, and acknowledges. */
-final class QueueMember extends AbstractBehavior<MemberMessage> {
+final class ShareMember extends AbstractBehavior<MemberMessage> {
 
     private static final String BEAT = "beat";
     private static final String REST = "rest";
@@ -35,14 +35,14 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
     private final ConsumeContext context;
     private final PendingAnswers answers;
     private final Executor here;
-    private final QueueMembership membership;
+    private final ShareMembership membership;
     private final UnacknowledgedRecords given;
-    private final QueueReading reading;
-    private final QueueAcknowledgements acknowledging;
+    private final ShareReading reading;
+    private final ShareAcknowledgements acknowledging;
     private boolean ended;
     private @Nullable CompletableFuture<Done> taken;
 
-    private QueueMember(
+    private ShareMember(
             ActorContext<MemberMessage> actor,
             TimerScheduler<MemberMessage> timers,
             ConsumeContext context,
@@ -53,11 +53,11 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         this.context = context;
         this.answers = answers;
         this.here = run -> actor.getSelf().tell(new Continuation(run));
-        this.membership = new QueueMembership(context, join);
+        this.membership = new ShareMembership(context, join);
         this.given = new UnacknowledgedRecords(context.settings().queueRecords(join.getMaxRecords()));
-        this.reading = new QueueReading(
+        this.reading = new ShareReading(
                 context, join, membership.memberId(), here, this::onDelivered, run -> later(REST, run));
-        this.acknowledging = new QueueAcknowledgements(
+        this.acknowledging = new ShareAcknowledgements(
                 new ShareKeepers(context::groups, context::shares), membership.memberId(), reading, given);
     }
 
@@ -68,8 +68,8 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
             ConsumeContext context,
             PendingAnswers answers,
             ClientRequest join) {
-        QueueMember member =
-                new QueueMember(actor, timers, context, answers, join.request().getJoin());
+        ShareMember member =
+                new ShareMember(actor, timers, context, answers, join.request().getJoin());
         member.begin(join);
         return member;
     }
@@ -88,7 +88,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
 
     private void begin(ClientRequest join) {
         taken = join.taken();
-        Refusal wrong = QueueMembership.problem(
+        Refusal wrong = ShareMembership.problem(
                 join.request().getJoin(), context.metadata().image());
         if (wrong != null) end(wrong);
         else beat();
@@ -133,7 +133,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
                 .whenCompleteAsync(
                         (refusal, failure) -> {
                             Optional<Refusal> why =
-                                    failure == null ? refusal : Optional.of(QueueAcknowledgements.UNANSWERED);
+                                    failure == null ? refusal : Optional.of(ShareAcknowledgements.UNANSWERED);
                             answers.committed(why.map(Refusal::message).orElse(""));
                             taken();
                         },
@@ -157,7 +157,7 @@ final class QueueMember extends AbstractBehavior<MemberMessage> {
         timers.startSingleTimer(BEAT, new Continuation(this::beat), membership.beatAfter());
     }
 
-    private void onDelivered(QueueReading.Batch batch) {
+    private void onDelivered(ShareReading.Batch batch) {
         batch.counts()
                 .forEach(count ->
                         given.add(batch.key(), count.getFirstOffset(), count.getLastOffset(), batch.lockMillis()));

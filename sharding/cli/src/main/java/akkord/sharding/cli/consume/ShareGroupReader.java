@@ -15,7 +15,7 @@ import java.util.Deque;
 import java.util.Map;
 
 /** Reads from a queue. Printed records are accepted; the others go to other members. */
-final class QueueReader implements TopicReader.Member {
+final class ShareGroupReader implements TopicReader.Member {
 
     private final AnswerStream<ConsumeRequest, ConsumeResponse> stream;
     private final RecordPrinter printer;
@@ -24,7 +24,7 @@ final class QueueReader implements TopicReader.Member {
     private final Deque<AcknowledgeRecords> unanswered = new ArrayDeque<>();
 
     /** @param shown whether to print assignments */
-    QueueReader(
+    ShareGroupReader(
             AnswerStream<ConsumeRequest, ConsumeResponse> stream,
             RecordPrinter printer,
             PrintWriter err,

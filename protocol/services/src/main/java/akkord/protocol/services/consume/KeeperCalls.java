@@ -14,14 +14,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** A queue member's requests to the keepers of share-partitions. Any thread. */
-final class QueueKeepers {
+final class KeeperCalls {
 
     private final ShareKeepers keepers;
     private final String memberId;
-    private final QueueFetch fetch;
+    private final ShareFetch fetch;
     private final Supplier<Start> start;
 
-    QueueKeepers(ConsumeContext context, JoinConsumers join, String memberId, QueueFetch fetch) {
+    KeeperCalls(ConsumeContext context, JoinConsumers join, String memberId, ShareFetch fetch) {
         this.keepers = new ShareKeepers(context::groups, context::shares);
         this.memberId = memberId;
         this.fetch = fetch;
@@ -31,7 +31,7 @@ final class QueueKeepers {
     }
 
     /** Fails when no keeper has answered, or it is not known where the group begins. */
-    CompletionStage<Acquired> acquire(QueuePartition partition, ReadableLog readable, int recordsMax) {
+    CompletionStage<Acquired> acquire(SharePartition partition, ReadableLog readable, int recordsMax) {
         Start from = start.get();
         return keepers.acquire(memberId, partition.key, readable, recordsMax, new ShareKeepers.Beginning() {
             @Override

@@ -16,7 +16,7 @@ import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
-import akkord.protocol.services.consume.QueuePartition.Turn;
+import akkord.protocol.services.consume.SharePartition.Turn;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareKey;
 import akkord.protocol.share.ShareReply.Acquired;
@@ -39,21 +39,21 @@ import org.slf4j.LoggerFactory;
  * Reads a queue member's partitions in turn, one at a time: acquires records from the keeper and fetches them from the
  * leader. Changed by the member's actor only.
  */
-final class QueueReading {
+final class ShareReading {
 
-    private static final Logger LOG = LoggerFactory.getLogger(QueueReading.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ShareReading.class);
     private static final long NO_OFFSET = -1;
 
     private final MetadataCache metadata;
     private final String group;
     private final String memberId;
-    private final QueueKeepers keepers;
-    private final QueueFetch fetch;
+    private final KeeperCalls keepers;
+    private final ShareFetch fetch;
     private final Executor here;
     private final Consumer<Batch> onDelivered;
-    private final QueueWaits waits;
-    private final Map<TopicIdPartition, QueuePartition> assigned = new LinkedHashMap<>();
-    private final Deque<QueuePartition> ready = new ArrayDeque<>();
+    private final ShareWaits waits;
+    private final Map<TopicIdPartition, SharePartition> assigned = new LinkedHashMap<>();
+    private final Deque<SharePartition> ready = new ArrayDeque<>();
     /** All partitions that the member has acquired from, and so may still hold records of. */
     private final Map<TopicPartition, ShareKey> asked = new HashMap<>();
 
@@ -69,7 +69,7 @@ final class QueueReading {
      * @param onDelivered receives the records for the client, in the actor
      * @param inAMoment runs a task in the actor after the retry delay; at most one is pending
      */
-    QueueReading(
+    ShareReading(
             ConsumeContext context,
             JoinConsumers join,
             String memberId,
@@ -79,19 +79,19 @@ final class QueueReading {
         this.metadata = context.metadata();
         this.group = join.getGroup();
         this.memberId = memberId;
-        this.fetch = new QueueFetch(
+        this.fetch = new ShareFetch(
                 context.fetch(), join.getMaxBytes(), () -> context.uncommitted().test(join.getGroup()));
-        this.keepers = new QueueKeepers(context, join, memberId, fetch);
+        this.keepers = new KeeperCalls(context, join, memberId, fetch);
         this.here = here;
         this.onDelivered = onDelivered;
-        this.waits = new QueueWaits(context, fetch, here, afterBackoff, ready::add);
+        this.waits = new ShareWaits(context, fetch, here, afterBackoff, ready::add);
     }
 
     /** @return whether the assignment changed */
     boolean assign(List<TopicIdPartitions> told, MetadataImage image) {
-        Map<TopicIdPartition, QueuePartition> now = new LinkedHashMap<>();
+        Map<TopicIdPartition, SharePartition> now = new LinkedHashMap<>();
         for (TopicIdPartition each : TopicIdPartitions.each(told)) {
-            QueuePartition known = assigned.get(each);
+            SharePartition known = assigned.get(each);
             // Skip a topic that is deleted or not yet known here; the next heartbeat checks again.
             String topic = image.topicNames().get(each.topic());
             if (topic == null) continue;
@@ -107,20 +107,20 @@ final class QueueReading {
         return changed;
     }
 
-    private QueuePartition added(TopicIdPartition id, TopicPartition name) {
-        QueuePartition partition = new QueuePartition(new ShareKey(group, id), name);
+    private SharePartition added(TopicIdPartition id, TopicPartition name) {
+        SharePartition partition = new SharePartition(new ShareKey(group, id), name);
         ready.add(partition);
         return partition;
     }
 
-    private void gone(QueuePartition partition) {
+    private void gone(SharePartition partition) {
         partition.turn = Turn.GONE;
         ready.remove(partition);
     }
 
     Assigned assigned(int epoch) {
         Assigned.Builder message = Assigned.newBuilder().setGeneration(epoch).setMemberId(memberId);
-        for (QueuePartition each : assigned.values())
+        for (SharePartition each : assigned.values())
             message.addPartitions(Position.newBuilder()
                     .setTopic(each.name.topic())
                     .setPartition(each.name.partition())
@@ -143,7 +143,7 @@ final class QueueReading {
             ask(ready.remove(), recordsMax);
             return;
         }
-        List<QueuePartition> unknown =
+        List<SharePartition> unknown =
                 ready.stream().filter(each -> each.readable == null).toList();
         then(fetch.ends(unknown), (ends, failure) -> onBounds(unknown, ends));
     }
@@ -159,10 +159,10 @@ final class QueueReading {
                 here);
     }
 
-    private void onBounds(List<QueuePartition> unknown, @Nullable FetchResponse ends) {
+    private void onBounds(List<SharePartition> unknown, @Nullable FetchResponse ends) {
         Map<TopicPartition, ReadableLog> bounds = ends == null ? Map.of() : fetch.bounds(ends);
-        Map<TopicPartition, PartitionRecords> refused = ends == null ? Map.of() : QueueFetch.refused(ends);
-        for (QueuePartition each : unknown) {
+        Map<TopicPartition, PartitionRecords> refused = ends == null ? Map.of() : ShareFetch.refused(ends);
+        for (SharePartition each : unknown) {
             if (each.turn == Turn.GONE) continue;
             each.readable = bounds.get(each.name);
             if (each.readable != null) continue;
@@ -173,7 +173,7 @@ final class QueueReading {
         }
     }
 
-    private void ask(QueuePartition partition, int recordsMax) {
+    private void ask(SharePartition partition, int recordsMax) {
         partition.turn = Turn.ASKED;
         asked.put(partition.name, partition.key);
         ReadableLog bounds = Objects.requireNonNull(partition.readable, "its bounds have just been asked for");
@@ -186,14 +186,14 @@ final class QueueReading {
      * The leader epoch by this node's metadata. The keeper grants nothing for a stale epoch, nor for a recreated topic,
      * whose records belong to another keeper.
      */
-    private int leaderEpoch(QueuePartition partition) {
+    private int leaderEpoch(SharePartition partition) {
         MetadataImage image = metadata.image();
         String topic = image.topicNames().get(partition.key.partition().topic());
-        if (!partition.name.topic().equals(topic)) return QueueFetch.NO_EPOCH;
-        return image.partition(partition.name).map(PartitionImage::leaderEpoch).orElse(QueueFetch.NO_EPOCH);
+        if (!partition.name.topic().equals(topic)) return ShareFetch.NO_EPOCH;
+        return image.partition(partition.name).map(PartitionImage::leaderEpoch).orElse(ShareFetch.NO_EPOCH);
     }
 
-    private void onAcquired(QueuePartition partition, @Nullable Acquired acquired) {
+    private void onAcquired(SharePartition partition, @Nullable Acquired acquired) {
         Refusal why = acquired == null ? null : acquired.why();
         if (why != null) LOG.debug("{} gives nothing: {}", partition.key, why);
         if (acquired == null || why != null) waits.rest(partition);
@@ -204,7 +204,7 @@ final class QueueReading {
         }
     }
 
-    private void onRead(QueuePartition partition, Acquired acquired, @Nullable PartitionRecords read) {
+    private void onRead(SharePartition partition, Acquired acquired, @Nullable PartitionRecords read) {
         if (read == null || read.hasError()) {
             if (read != null) tell(partition, read);
             keepers.giveBackAll(partition.key, acquired.ranges());
@@ -229,7 +229,7 @@ final class QueueReading {
      * Reports an unreadable partition to the client, except for an advanced log start, which the next acquire request
      * passes to the keeper.
      */
-    private void tell(QueuePartition partition, PartitionRecords refused) {
+    private void tell(SharePartition partition, PartitionRecords refused) {
         Failure why = refused.getError();
         if (why.getReason().equals(ErrorCode.OFFSET_OUT_OF_RANGE.name()) || !unreadable.tell(partition.name, why))
             return;
@@ -239,7 +239,7 @@ final class QueueReading {
         onDelivered.accept(new Batch(partition.key, message, List.of(), 0));
     }
 
-    private void again(QueuePartition partition) {
+    private void again(SharePartition partition) {
         if (partition.turn == Turn.GONE) return;
         partition.turn = Turn.READY;
         ready.add(partition);

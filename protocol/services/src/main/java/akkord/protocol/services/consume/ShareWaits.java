@@ -4,7 +4,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.FetchWait;
-import akkord.protocol.services.consume.QueuePartition.Turn;
+import akkord.protocol.services.consume.SharePartition.Turn;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareAccess;
 import java.time.Duration;
@@ -25,28 +25,28 @@ import org.slf4j.LoggerFactory;
  * Waits on the partitions that had no records for a queue member: at their leaders for new records, and at their
  * keepers for released ones. A partition is in at most one wait of each kind. Changed by the member's actor only.
  */
-final class QueueWaits {
+final class ShareWaits {
 
-    private static final Logger LOG = LoggerFactory.getLogger(QueueWaits.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ShareWaits.class);
 
     private final ShareAccess shares;
     private final MetadataCache metadata;
-    private final QueueFetch fetch;
+    private final ShareFetch fetch;
     private final Executor here;
     private final Consumer<Runnable> afterBackoff;
-    private final Consumer<QueuePartition> ready;
+    private final Consumer<SharePartition> ready;
     private final Duration atMost;
     private final Duration moment;
-    private Set<QueuePartition> unarmed = new LinkedHashSet<>();
-    private List<QueuePartition> resting = new ArrayList<>();
+    private Set<SharePartition> unarmed = new LinkedHashSet<>();
+    private List<SharePartition> resting = new ArrayList<>();
 
     /** @param ready receives the partitions that are to be read again */
-    QueueWaits(
+    ShareWaits(
             ConsumeContext context,
-            QueueFetch fetch,
+            ShareFetch fetch,
             Executor here,
             Consumer<Runnable> afterBackoff,
-            Consumer<QueuePartition> ready) {
+            Consumer<SharePartition> ready) {
         this.shares = context.shares();
         this.metadata = context.metadata();
         this.fetch = fetch;
@@ -58,7 +58,7 @@ final class QueueWaits {
     }
 
     /** Marks a partition that had no records as idle. */
-    void idle(QueuePartition partition) {
+    void idle(SharePartition partition) {
         if (partition.turn == Turn.GONE) return;
         // Back off if a failed wait cleared the range, or after many empty tries (other members are faster, or the
         // leader is unknown).
@@ -72,7 +72,7 @@ final class QueueWaits {
     }
 
     /** Retries the partition after a backoff, because it failed or an immediate retry would find nothing. */
-    void rest(QueuePartition partition) {
+    void rest(SharePartition partition) {
         if (partition.turn == Turn.GONE) return;
         partition.turn = Turn.RESTING;
         if (resting.isEmpty()) afterBackoff.accept(this::rested);
@@ -80,12 +80,12 @@ final class QueueWaits {
     }
 
     private void rested() {
-        List<QueuePartition> all = resting;
+        List<SharePartition> all = resting;
         resting = new ArrayList<>();
-        for (QueuePartition each : all) if (each.turn == Turn.RESTING) wake(each);
+        for (SharePartition each : all) if (each.turn == Turn.RESTING) wake(each);
     }
 
-    private void wake(QueuePartition partition) {
+    private void wake(SharePartition partition) {
         partition.turn = Turn.READY;
         ready.accept(partition);
     }
@@ -93,12 +93,12 @@ final class QueueWaits {
     /** Starts the waits for partitions that have become idle. */
     void arm() {
         if (unarmed.isEmpty()) return;
-        Set<QueuePartition> all = unarmed;
+        Set<SharePartition> all = unarmed;
         unarmed = new LinkedHashSet<>();
         // One fetch for each leader: a fetch across leaders would keep waiting at the others after the first
         // response.
-        Map<Integer, List<QueuePartition>> byLeader = new HashMap<>();
-        for (QueuePartition each : all) {
+        Map<Integer, List<SharePartition>> byLeader = new HashMap<>();
+        for (SharePartition each : all) {
             if (each.turn != Turn.IDLE) continue;
             if (!each.awaited) await(each);
             if (!each.polled)
@@ -112,7 +112,7 @@ final class QueueWaits {
         return metadata.image().partition(partition).map(PartitionImage::leader).orElse(PartitionImage.NO_LEADER);
     }
 
-    private void await(QueuePartition partition) {
+    private void await(SharePartition partition) {
         partition.awaited = true;
         long began = System.nanoTime();
         ReadableLog readable = Objects.requireNonNull(partition.readable, "an idle partition has a readable range");
@@ -132,7 +132,7 @@ final class QueueWaits {
         return System.nanoTime() - beganNanos < moment.toNanos();
     }
 
-    private void poll(List<QueuePartition> partitions) {
+    private void poll(List<SharePartition> partitions) {
         partitions.forEach(each -> each.polled = true);
         long began = System.nanoTime();
         fetch.news(partitions, atMost)
@@ -145,14 +145,14 @@ final class QueueWaits {
                         here);
     }
 
-    private static List<TopicPartition> names(List<QueuePartition> partitions) {
+    private static List<TopicPartition> names(List<SharePartition> partitions) {
         return partitions.stream().map(each -> each.name).toList();
     }
 
     /** @param news null if a partition cannot be read */
     private void onNews(
-            List<QueuePartition> partitions, @Nullable Map<TopicPartition, ReadableLog> news, long beganNanos) {
-        for (QueuePartition each : partitions) {
+            List<SharePartition> partitions, @Nullable Map<TopicPartition, ReadableLog> news, long beganNanos) {
+        for (SharePartition each : partitions) {
             each.polled = false;
             ReadableLog now = news == null ? null : news.get(each.name);
             if (now != null || news == null) each.readable = now;

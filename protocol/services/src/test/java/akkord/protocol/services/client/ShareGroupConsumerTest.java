@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-class QueueConsumerTest {
+class ShareGroupConsumerTest {
 
     private static final int VALUE_BYTES = 10_000;
     private static final ActorTestKit KIT = ActorTestKit.create(
@@ -43,7 +43,7 @@ class QueueConsumerTest {
 
     @Test
     void aResponseIsCountedUntilTheDoorHasTakenItsLastRecord() {
-        TestSubscriber.Probe<QueueEvent> door = consumeTwoRecords();
+        TestSubscriber.Probe<ShareGroupEvent> door = consumeTwoRecords();
 
         door.requestNext();
         assertThat(memory.held(Pool.IN_FLIGHT)).isGreaterThan(2 * VALUE_BYTES);
@@ -53,7 +53,7 @@ class QueueConsumerTest {
 
     @Test
     void aDoorThatCancelsReleasesTheRecordsThatItHasNotTaken() {
-        TestSubscriber.Probe<QueueEvent> door = consumeTwoRecords();
+        TestSubscriber.Probe<ShareGroupEvent> door = consumeTwoRecords();
         door.requestNext();
 
         door.cancel();
@@ -75,7 +75,7 @@ class QueueConsumerTest {
                 .toList();
 
         Source.single(inOrderOfDelivery)
-                .via(QueueConsumer.flow(service, JoinConsumers.getDefaultInstance(), memory))
+                .via(ShareGroupConsumer.flow(service, JoinConsumers.getDefaultInstance(), memory))
                 .run(KIT.system());
 
         assertThat(sent.get(60, TimeUnit.SECONDS).getRangesList())
@@ -83,7 +83,7 @@ class QueueConsumerTest {
                 .containsExactly(2L, 7L, 8L);
     }
 
-    private TestSubscriber.Probe<QueueEvent> consumeTwoRecords() {
+    private TestSubscriber.Probe<ShareGroupEvent> consumeTwoRecords() {
         Delivered.Builder delivered = Delivered.newBuilder();
         delivered.addCountsBuilder().setTopic("t").setLastOffset(1).setCount(1);
         PartitionRecords.Builder partition =
@@ -94,7 +94,7 @@ class QueueConsumerTest {
                 ConsumeResponse.newBuilder().setDelivered(delivered).build();
         Consumer service = requests -> requests.map(join -> response);
         return Source.<List<Acknowledgement>>never()
-                .via(QueueConsumer.flow(service, JoinConsumers.getDefaultInstance(), memory))
+                .via(ShareGroupConsumer.flow(service, JoinConsumers.getDefaultInstance(), memory))
                 .runWith(TestSink.create(KIT.system()), KIT.system());
     }
 }

@@ -7,7 +7,7 @@ import akkord.protocol.share.ShareKey;
 import org.jspecify.annotations.Nullable;
 
 /** A queue member's state for one assigned partition. Changed by its actor only. */
-final class QueuePartition {
+final class SharePartition {
 
     /** The partition's state in its member's rotation. */
     enum Turn {
@@ -44,7 +44,7 @@ final class QueuePartition {
     /** Size of a record as the last ones were, to read about as much as was acquired. */
     private long recordBytes = RECORD_BYTES_AT_FIRST;
 
-    QueuePartition(ShareKey key, TopicPartition name) {
+    SharePartition(ShareKey key, TopicPartition name) {
         this.key = key;
         this.name = name;
     }

@@ -33,9 +33,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A queue's member when things do not go as they should. */
-class QueueMemberTest {
+class ShareMemberTest {
 
-    private final QueueBench bench = new QueueBench();
+    private final ShareBench bench = new ShareBench();
 
     private static JoinConsumers.Builder join() {
         return JoinConsumers.newBuilder()
@@ -83,12 +83,12 @@ class QueueMemberTest {
                 .filteredOn(Acquire.class::isInstance)
                 .isNotEmpty()
                 .allSatisfy(sent ->
-                        assertThat(((Acquire) sent).readable().leaderEpoch()).isEqualTo(QueueFetch.NO_EPOCH));
+                        assertThat(((Acquire) sent).readable().leaderEpoch()).isEqualTo(ShareFetch.NO_EPOCH));
     }
 
     @Test
     void whatCannotBeReadIsGivenBackAndTheLeaderAskedAnewInAMoment() {
-        bench.toAcquire.add(List.of(QueueBench.range(3, 4)));
+        bench.toAcquire.add(List.of(ShareBench.range(3, 4)));
         bench.toRead.add(Optional.empty());
         joined(join());
         CompletableFuture<Optional<ConsumeResponse>> next = bench.next();
@@ -97,8 +97,8 @@ class QueueMemberTest {
                 .containsExactly(List.of(new OffsetRange(3, 4)));
         assertThat(next).isNotDone();
         assertThat(bench.told(Acquire.class)).as("not at once").hasSize(1);
-        bench.toAcquire.add(List.of(QueueBench.range(3, 4)));
-        bench.toRead.add(Optional.of(QueueBench.read(5, 3, 4)));
+        bench.toAcquire.add(List.of(ShareBench.range(3, 4)));
+        bench.toRead.add(Optional.of(ShareBench.read(5, 3, 4)));
         bench.timePassed("rest");
         assertThat(offsets(next)).containsExactly(3L, 4L);
     }
@@ -110,7 +110,7 @@ class QueueMemberTest {
                 .setError(Failure.newBuilder().setCode(15).setReason("CORRUPT_MESSAGE"))
                 .build();
         for (int i = 0; i < 2; i++) {
-            bench.toAcquire.add(List.of(QueueBench.range(3, 4)));
+            bench.toAcquire.add(List.of(ShareBench.range(3, 4)));
             bench.toRead.add(Optional.of(damaged));
         }
         joined(join());
@@ -124,8 +124,8 @@ class QueueMemberTest {
 
     @Test
     void whatDoesNotFitIsGivenBackAndGapsAreDoneWith() {
-        bench.toAcquire.add(List.of(QueueBench.range(0, 9)));
-        bench.toRead.add(Optional.of(QueueBench.read(6, 1, 2, 5)));
+        bench.toAcquire.add(List.of(ShareBench.range(0, 9)));
+        bench.toRead.add(Optional.of(ShareBench.read(6, 1, 2, 5)));
         joined(join());
         assertThat(offsets(bench.next())).containsExactly(1L, 2L, 5L);
         assertThat(bench.told(GiveBack.class).get(0).ranges()).containsExactly(new OffsetRange(6, 9));
@@ -137,8 +137,8 @@ class QueueMemberTest {
     @Test
     void whatWasAbortedIsDoneWithWithoutBeingDelivered() {
         bench.committed = true;
-        bench.toAcquire.add(List.of(QueueBench.range(0, 9)));
-        bench.toRead.add(Optional.of(QueueBench.read(10)));
+        bench.toAcquire.add(List.of(ShareBench.range(0, 9)));
+        bench.toRead.add(Optional.of(ShareBench.read(10)));
         joined(join());
         CompletableFuture<Optional<ConsumeResponse>> next = bench.next();
         assertThat(bench.told(Acknowledge.class).get(0).batches())
@@ -148,16 +148,16 @@ class QueueMemberTest {
         assertThat(bench.told(Acquire.class))
                 .as("it went on, and nothing behind the first open transaction is asked for")
                 .hasSize(2)
-                .allSatisfy(sent -> assertThat(sent.readable().end()).isEqualTo(QueueBench.STABLE));
+                .allSatisfy(sent -> assertThat(sent.readable().end()).isEqualTo(ShareBench.STABLE));
         assertThat(bench.polls.get(0).getUncommitted()).isFalse();
     }
 
     @Test
     void aMemberHasNoMoreThanItMayAndGetsMoreWhenItHasAcknowledgedSome() {
-        bench.toAcquire.add(List.of(QueueBench.range(0, 7)));
-        bench.toRead.add(Optional.of(QueueBench.read(8, 0, 1, 2, 3, 4, 5, 6, 7)));
-        bench.toAcquire.add(List.of(QueueBench.range(8, 9)));
-        bench.toRead.add(Optional.of(QueueBench.read(10, 8, 9)));
+        bench.toAcquire.add(List.of(ShareBench.range(0, 7)));
+        bench.toRead.add(Optional.of(ShareBench.read(8, 0, 1, 2, 3, 4, 5, 6, 7)));
+        bench.toAcquire.add(List.of(ShareBench.range(8, 9)));
+        bench.toRead.add(Optional.of(ShareBench.read(10, 8, 9)));
         joined(join());
         assertThat(offsets(bench.next())).hasSize(8);
         assertThat(offsets(bench.next())).hasSize(2);
@@ -174,22 +174,22 @@ class QueueMemberTest {
         joined(join());
         CompletableFuture<Optional<ConsumeResponse>> next = bench.next();
         assertThat(bench.polls).hasSize(1);
-        assertThat(bench.polls.get(0).getPartitions(0).getStart().getOffset()).isEqualTo(QueueBench.END);
+        assertThat(bench.polls.get(0).getPartitions(0).getStart().getOffset()).isEqualTo(ShareBench.END);
         assertThat(bench.available).hasSize(1);
-        bench.toAcquire.add(List.of(QueueBench.range(1, 1)));
-        bench.toRead.add(Optional.of(QueueBench.read(2, 1)));
+        bench.toAcquire.add(List.of(ShareBench.range(1, 1)));
+        bench.toRead.add(Optional.of(ShareBench.read(2, 1)));
         bench.available.get(0).complete(true);
         bench.settle();
         assertThat(offsets(next)).containsExactly(1L);
         CompletableFuture<Optional<ConsumeResponse>> more = bench.next();
         assertThat(bench.polls).as("the first one still waits").hasSize(1);
         assertThat(bench.available).hasSize(2);
-        bench.toAcquire.add(List.of(QueueBench.range(100, 100)));
-        bench.toRead.add(Optional.of(QueueBench.read(101, 100)));
+        bench.toAcquire.add(List.of(ShareBench.range(100, 100)));
+        bench.toRead.add(Optional.of(ShareBench.read(101, 100)));
         bench.news
                 .get(0)
                 .complete(FetchResponse.newBuilder()
-                        .addPartitions(QueueBench.read(101, 100).toBuilder().setHighWatermark(101))
+                        .addPartitions(ShareBench.read(101, 100).toBuilder().setHighWatermark(101))
                         .build());
         bench.settle();
         assertThat(offsets(more)).containsExactly(100L);
@@ -215,7 +215,7 @@ class QueueMemberTest {
         bench.next();
         assertThat(bench.told(Acquire.class))
                 .extracting(Acquire::beginAt)
-                .containsExactly(Acquire.UNKNOWN, QueueBench.AT_TIME);
+                .containsExactly(Acquire.UNKNOWN, ShareBench.AT_TIME);
     }
 
     @Test
@@ -250,8 +250,8 @@ class QueueMemberTest {
 
     @Test
     void whoEndsItsStreamLeavesAndLetsGoOfAllItHas() {
-        bench.toAcquire.add(List.of(QueueBench.range(0, 1)));
-        bench.toRead.add(Optional.of(QueueBench.read(2, 0, 1)));
+        bench.toAcquire.add(List.of(ShareBench.range(0, 1)));
+        bench.toRead.add(Optional.of(ShareBench.read(2, 0, 1)));
         joined(join());
         assertThat(offsets(bench.next())).hasSize(2);
         bench.tell(MemberMessage.StreamEnd.OVER);

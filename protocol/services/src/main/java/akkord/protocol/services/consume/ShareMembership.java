@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** A stream's identity in its share group, and its requests to the coordinator. Changed by its actor only. */
-final class QueueMembership {
+final class ShareMembership {
 
     private static final String CLIENT = "grpc";
 
@@ -30,7 +30,7 @@ final class QueueMembership {
     private Duration beatAfter;
     private List<TopicIdPartitions> assigned = List.of();
 
-    QueueMembership(ConsumeContext context, JoinConsumers join) {
+    ShareMembership(ConsumeContext context, JoinConsumers join) {
         this.groups = context.groups();
         this.group = join.getGroup();
         this.topics = List.copyOf(join.getTopicsList());

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** An event of a queue's consumer. */
-public sealed interface QueueEvent {
+public sealed interface ShareGroupEvent {
 
     /**
      * A record that is locked for this consumer.
@@ -15,7 +15,8 @@ public sealed interface QueueEvent {
      * @param count how often the record has been delivered, including this time
      * @param lockTimeout after this time the record is delivered again, unless it is acknowledged or its lock is renewed
      */
-    record Delivery(TopicPartition partition, LogRecord record, int count, Duration lockTimeout) implements QueueEvent {
+    record Delivery(TopicPartition partition, LogRecord record, int count, Duration lockTimeout)
+            implements ShareGroupEvent {
 
         public Acknowledgement acknowledgement(AckType type) {
             return new Acknowledgement(partition, record.offset(), record.offset(), type);
@@ -27,5 +28,5 @@ public sealed interface QueueEvent {
      *
      * @param refusal empty if all were persisted
      */
-    record Confirmation(Optional<String> refusal) implements QueueEvent {}
+    record Confirmation(Optional<String> refusal) implements ShareGroupEvent {}
 }

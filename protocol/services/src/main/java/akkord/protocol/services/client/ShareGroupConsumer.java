@@ -36,7 +36,7 @@ import java.util.TreeMap;
  * until the door has taken the last. If the client stalls while others wait for memory, the stream fails, which releases the
  * member's records to its group.
  */
-final class QueueConsumer {
+final class ShareGroupConsumer {
 
     private static final Comparator<Acknowledgement> BY_POSITION = Comparator.comparingLong(
                     Acknowledgement::firstOffset)
@@ -53,36 +53,36 @@ final class QueueConsumer {
         int deliveriesLeft;
     }
 
-    private QueueConsumer(MemoryBudget memory) {
+    private ShareGroupConsumer(MemoryBudget memory) {
         account = memory.open(Pool.IN_FLIGHT, () -> eviction.abort(MemoryAccount.refusal()));
     }
 
-    static Flow<List<Acknowledgement>, QueueEvent, NotUsed> flow(
+    static Flow<List<Acknowledgement>, ShareGroupEvent, NotUsed> flow(
             Consumer service, JoinConsumers join, MemoryBudget memory) {
-        return Flow.fromMaterializer((materializer, attributes) -> new QueueConsumer(memory).events(service, join))
+        return Flow.fromMaterializer((materializer, attributes) -> new ShareGroupConsumer(memory).events(service, join))
                 .mapMaterializedValue(ignored -> NotUsed.getInstance());
     }
 
-    private Flow<List<Acknowledgement>, QueueEvent, ?> events(Consumer service, JoinConsumers join) {
+    private Flow<List<Acknowledgement>, ShareGroupEvent, ?> events(Consumer service, JoinConsumers join) {
         Source<ConsumeRequest, NotUsed> first =
                 Source.single(ConsumeRequest.newBuilder().setJoin(join).build());
         return Flow.<List<Acknowledgement>>create()
-                .map(QueueConsumer::request)
+                .map(ShareGroupConsumer::request)
                 // The service takes its requests as a source.
                 .prefixAndTail(0)
                 .flatMapConcat(requests -> service.consume(first.concat(requests.second()))
                         .map(this::hold)
-                        .via(QueuedElements.<QueueEvent>oneByOne()))
+                        .via(QueuedElements.<ShareGroupEvent>oneByOne()))
                 // Only here has the door taken an event: flatMapConcat reads one ahead.
                 .map(this::taken)
-                .via(eviction.<QueueEvent>flow())
+                .via(eviction.<ShareGroupEvent>flow())
                 .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> account.close()));
     }
 
-    private Queue<QueueEvent> hold(ConsumeResponse response) {
-        Queue<QueueEvent> events = new ArrayDeque<>();
+    private Queue<ShareGroupEvent> hold(ConsumeResponse response) {
+        Queue<ShareGroupEvent> events = new ArrayDeque<>();
         if (response.hasCommitted())
-            events.add(new QueueEvent.Confirmation(
+            events.add(new ShareGroupEvent.Confirmation(
                     Optional.of(response.getCommitted().getRefusal()).filter(refusal -> !refusal.isEmpty())));
         Delivered delivered = response.getDelivered();
         HeldResponse next = new HeldResponse();
@@ -99,8 +99,8 @@ final class QueueConsumer {
         return events;
     }
 
-    private QueueEvent taken(QueueEvent event) {
-        if (event instanceof QueueEvent.Delivery delivery) {
+    private ShareGroupEvent taken(ShareGroupEvent event) {
+        if (event instanceof ShareGroupEvent.Delivery delivery) {
             account.clientTransferred(delivery.record().storedBytes());
             if (--held.element().deliveriesLeft == 0) account.release(held.remove().bytes);
             if (!held.isEmpty()) account.awaitClient();
@@ -108,13 +108,13 @@ final class QueueConsumer {
         return event;
     }
 
-    private static QueueEvent delivery(Delivered delivered, TopicPartition partition, FetchedRecord record) {
+    private static ShareGroupEvent delivery(Delivered delivered, TopicPartition partition, FetchedRecord record) {
         for (DeliveryCount range : delivered.getCountsList())
             if (range.getFirstOffset() <= record.getOffset()
                     && record.getOffset() <= range.getLastOffset()
                     && range.getPartition() == partition.partition()
                     && range.getTopic().equals(partition.topic()))
-                return new QueueEvent.Delivery(
+                return new ShareGroupEvent.Delivery(
                         partition,
                         RecordProtos.record(record),
                         range.getCount(),

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * A queue's member in the test's own thread; coordinator, keeper and leader are the test. It reads partition 0 of the topic
  * {@code t}, which ends at 100.
  */
-final class QueueBench implements GroupAccess, ShareAccess, Fetch, MetadataCache {
+final class ShareBench implements GroupAccess, ShareAccess, Fetch, MetadataCache {
 
     static final int LOCK_MILLIS = 30_000;
     static final int END = 100;
@@ -88,7 +88,7 @@ final class QueueBench implements GroupAccess, ShareAccess, Fetch, MetadataCache
 
     private final BehaviorTestKit<MemberMessage> member;
 
-    QueueBench() {
+    ShareBench() {
         ConsumeSettings settings = new ConsumeSettings(
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(60),
