@@ -31,6 +31,7 @@ class LayeringTest {
     private static final String[] PURE_CORES = {
         "akkord.protocol.memory.core..",
         "akkord.protocol.services.fanout.core..",
+        "akkord.protocol.services.exchange.core..",
         "akkord.protocol.services.mirror.core..",
         "akkord.protocol.door.amqp.v091.core..",
         "akkord.protocol.door.mqtt.state..",

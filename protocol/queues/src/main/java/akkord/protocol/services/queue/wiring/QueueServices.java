@@ -19,11 +19,11 @@ import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.GuardedServices.Service;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.access.PeerClients;
-import akkord.protocol.services.broker.Broker;
-import akkord.protocol.services.broker.BrokerContext;
-import akkord.protocol.services.broker.ExchangeAdminService;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.VirtualHost;
+import akkord.protocol.services.exchange.routing.ExchangeAdminService;
+import akkord.protocol.services.exchange.routing.ExchangeContext;
+import akkord.protocol.services.exchange.routing.NodeExchanges;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.ServiceSettings;
 import akkord.protocol.services.queue.Queues;
@@ -52,7 +52,7 @@ public final class QueueServices implements QueueModule {
     private final Supplier<DurableQueues> durable = Suppliers.memoize(this::newDurable);
     private final Supplier<TemporaryQueues> temporary = Suppliers.memoize(this::newTemporary);
     private final Supplier<Queues> all = Suppliers.memoize(() -> temporary.get().open());
-    private final Supplier<Broker> broker = Suppliers.memoize(this::newBroker);
+    private final Supplier<NodeExchanges> exchanges = Suppliers.memoize(this::newExchanges);
     private final Supplier<QueueMetrics> queueMetrics = Suppliers.memoize(this::newMetrics);
     private volatile Reporter exchangeMetrics = List::of;
 
@@ -72,7 +72,7 @@ public final class QueueServices implements QueueModule {
                         ExchangeAdmin.name,
                         ExchangeAdmin.class,
                         caller -> new ExchangeAdminService(
-                                broker, caller.login(), node -> peers.get().of(node))));
+                                exchanges, caller.login(), node -> peers.get().of(node))));
     }
 
     @Override
@@ -88,7 +88,7 @@ public final class QueueServices implements QueueModule {
 
     @Override
     public CompletionStage<VirtualHost> open(Login login, String host, Connection connection) {
-        return broker.get().open(login, host, connection);
+        return exchanges.get().open(login, host, connection);
     }
 
     @Override
@@ -110,7 +110,7 @@ public final class QueueServices implements QueueModule {
 
     /** Starts to forward the topics that are bound to exchanges, although no client of this node may use exchanges. */
     public void forwardBoundTopics() {
-        broker.get().follow();
+        exchanges.get().follow();
     }
 
     private DurableQueues newDurable() {
@@ -131,7 +131,7 @@ public final class QueueServices implements QueueModule {
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
                 settings());
         return new DurableQueues(
-                inside, broker::get, (queue, message) -> temporary.get().deadLetterRefused(queue, message));
+                inside, exchanges::get, (queue, message) -> temporary.get().deadLetterRefused(queue, message));
     }
 
     private TemporaryQueues newTemporary() {
@@ -141,11 +141,11 @@ public final class QueueServices implements QueueModule {
                 context.metadata(),
                 context.folders(),
                 () -> durable.get().open(),
-                broker::get);
+                exchanges::get);
     }
 
-    private Broker newBroker() {
-        Broker created = new Broker(new BrokerContext(
+    private NodeExchanges newExchanges() {
+        NodeExchanges created = new NodeExchanges(new ExchangeContext(
                 system,
                 context.nodeId(),
                 context.metadata(),

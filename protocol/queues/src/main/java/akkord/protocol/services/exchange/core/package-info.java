@@ -1,5 +1,5 @@
 /** Matches messages with bindings. No Akka, I/O or clock. */
 @NullMarked
-package akkord.protocol.services.broker.core;
+package akkord.protocol.services.exchange.core;
 
 import org.jspecify.annotations.NullMarked;

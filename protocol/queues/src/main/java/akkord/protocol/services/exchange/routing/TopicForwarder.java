@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -48,14 +48,14 @@ final class TopicForwarder {
     private static final int RECORDS_MAX = 200;
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
-    private final Broker broker;
+    private final NodeExchanges broker;
     private final Link link;
     private final String topic;
     private final String exchange;
     private final SharedKillSwitch leave = KillSwitches.shared("topic-forwarder");
     private volatile boolean isStopped;
 
-    TopicForwarder(Broker broker, Link link) {
+    TopicForwarder(NodeExchanges broker, Link link) {
         this.broker = broker;
         this.link = link;
         this.topic = link.binding().source().name();
@@ -140,7 +140,7 @@ final class TopicForwarder {
 
     /** Gives a copy up only for its size or content. */
     private CompletionStage<Routed> skipIfRefused(LogRecord record, CallFailure why) {
-        if (!Broker.refusesMessage(why)) return failedFuture(why);
+        if (!NodeExchanges.refusesMessage(why)) return failedFuture(why);
         broker.routing.dropped.increment();
         LOG.warn(
                 "a destination of exchange {} refuses the record at offset {} of topic {}, and gets no copy: {}",

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static akkord.protocol.security.Operation.WRITE;
 
@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 /** One connection's access to a virtual host. Any thread. */
 final class HostSession implements VirtualHost {
 
-    private final Broker broker;
+    private final NodeExchanges broker;
     private final String host;
     private final Connection connection;
     private final QueueGuard guard;
@@ -45,7 +45,7 @@ final class HostSession implements VirtualHost {
 
     private volatile boolean isBlocked;
 
-    HostSession(Broker broker, Login login, String host, Connection connection) {
+    HostSession(NodeExchanges broker, Login login, String host, Connection connection) {
         this.broker = broker;
         this.host = host;
         this.connection = connection;

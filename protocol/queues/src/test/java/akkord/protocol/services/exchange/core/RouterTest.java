@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker.core;
+package akkord.protocol.services.exchange.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker.core;
+package akkord.protocol.services.exchange.core;
 
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Instance;

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.controller.ControllerAccess;
@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * @param queues opens an access to all queues, without any check of rights
  * @param ownClient has the node's rights
  */
-public record BrokerContext(
+public record ExchangeContext(
         ActorSystem<?> system,
         int nodeId,
         MetadataCache metadata,

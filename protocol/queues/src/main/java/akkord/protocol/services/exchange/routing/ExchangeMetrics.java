@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import akkord.protocol.metrics.Family;
 import akkord.protocol.metrics.Metric;
@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The metrics of one node's exchanges and their connections. */
-final class BrokerMetrics {
+final class ExchangeMetrics {
 
-    private BrokerMetrics() {}
+    private ExchangeMetrics() {}
 
     static List<Family> report(List<HostSession> sessions, MessageRouting routing, long heapBytes) {
         Map<String, Long> byProtocol = sessions.stream()

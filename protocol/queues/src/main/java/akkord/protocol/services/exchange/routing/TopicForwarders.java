@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -23,10 +23,10 @@ final class TopicForwarders {
 
     private static final Duration POLL_PAUSE = Duration.ofMillis(50);
 
-    private final Broker broker;
+    private final NodeExchanges broker;
     private final Map<Link, TopicForwarder> running = new HashMap<>();
 
-    TopicForwarders(Broker broker) {
+    TopicForwarders(NodeExchanges broker) {
         this.broker = broker;
     }
 

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -11,10 +11,10 @@ import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueName;
-import akkord.protocol.services.broker.core.Destination;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.Transaction;
+import akkord.protocol.services.exchange.core.Destination;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Subscription;
 import akkord.protocol.services.queue.durable.CommitWork;
@@ -59,7 +59,7 @@ final class BufferedTransaction implements Transaction {
     private record Settle(Subscription consumer, List<Long> ids, Outcome outcome) {}
 
     private final HostSession session;
-    private final Broker broker;
+    private final NodeExchanges broker;
     private final MemoryAccount memory;
     private final long bytesMax;
     private List<Publish> publishes = new ArrayList<>(0);
@@ -71,7 +71,7 @@ final class BufferedTransaction implements Transaction {
     private CompletionStage<?> lastCommit = completedFuture(null);
 
     /** @param memory shared by the connection's transactions */
-    BufferedTransaction(HostSession session, Broker broker, MemoryAccount memory, long bytesMax) {
+    BufferedTransaction(HostSession session, NodeExchanges broker, MemoryAccount memory, long bytesMax) {
         this.session = session;
         this.broker = broker;
         this.memory = memory;

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -7,7 +7,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.queue.CopyId;
-import akkord.protocol.services.broker.core.Destination;
+import akkord.protocol.services.exchange.core.Destination;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;

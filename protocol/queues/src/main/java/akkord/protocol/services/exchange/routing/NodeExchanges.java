@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -14,11 +14,11 @@ import akkord.protocol.metrics.Family;
 import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.services.access.Login;
-import akkord.protocol.services.broker.core.Router;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.VirtualHost;
+import akkord.protocol.services.exchange.core.Router;
 import akkord.protocol.services.queue.DeadLetter;
 import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.QueueMessage;
@@ -34,9 +34,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The virtual hosts and exchanges as one node serves them. Any thread. */
-public final class Broker implements ExchangeAccess {
+public final class NodeExchanges implements ExchangeAccess {
 
-    final BrokerContext context;
+    final ExchangeContext context;
     final ExchangeSettings settings;
     final TopologyCopy topology;
     final MessageRouting routing;
@@ -54,7 +54,7 @@ public final class Broker implements ExchangeAccess {
 
     private volatile boolean isStopping;
 
-    public Broker(BrokerContext context) {
+    public NodeExchanges(ExchangeContext context) {
         this.context = context;
         settings = ExchangeSettings.from(context.system().settings().config());
         topology = new TopologyCopy(context, settings, this::afterRenewal);
@@ -97,7 +97,7 @@ public final class Broker implements ExchangeAccess {
 
     /** This node's metrics. */
     public List<Family> report() {
-        return BrokerMetrics.report(connections.all(), routing, topology.read(router -> router.topology()
+        return ExchangeMetrics.report(connections.all(), routing, topology.read(router -> router.topology()
                 .heapBytes()));
     }
 

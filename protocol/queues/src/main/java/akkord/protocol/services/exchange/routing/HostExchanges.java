@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static akkord.protocol.security.Operation.CREATE;
 import static akkord.protocol.security.Operation.DELETE;
@@ -44,13 +44,13 @@ final class HostExchanges implements Exchanges {
             .thenComparing(binding -> binding.destination().name())
             .thenComparing(Binding::key);
 
-    private final Broker broker;
+    private final NodeExchanges broker;
     private final String host;
     private final QueueGuard guard;
     private final CombinedQueues queues;
 
     /** @param queues the connection's own access, which may use its exclusive queues */
-    HostExchanges(Broker broker, String host, QueueGuard guard, CombinedQueues queues) {
+    HostExchanges(NodeExchanges broker, String host, QueueGuard guard, CombinedQueues queues) {
         this.broker = broker;
         this.host = host;
         this.guard = guard;

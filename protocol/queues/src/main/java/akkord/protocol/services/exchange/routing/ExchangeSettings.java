@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import com.typesafe.config.Config;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.memory.MemoryBudget;
@@ -17,7 +17,7 @@ final class OpenConnections {
     private static final String LOW_MEMORY = "low on memory";
     private static final String LOW_DISK = "low on disk";
 
-    private final BrokerContext context;
+    private final ExchangeContext context;
     private final ExchangeSettings settings;
 
     // Guarded by this.
@@ -27,7 +27,7 @@ final class OpenConnections {
     /** Empty for none. Written only by the one check in progress. */
     private volatile String alarm = "";
 
-    OpenConnections(BrokerContext context, ExchangeSettings settings) {
+    OpenConnections(ExchangeContext context, ExchangeSettings settings) {
         this.context = context;
         this.settings = settings;
     }

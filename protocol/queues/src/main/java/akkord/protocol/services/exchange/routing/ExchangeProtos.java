@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -18,10 +18,10 @@ import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.QueueOptions.Overflow;
 import akkord.protocol.queue.field.MessageFields;
-import akkord.protocol.services.broker.core.Destination;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Routed;
+import akkord.protocol.services.exchange.core.Destination;
 import akkord.protocol.services.queue.DeadLetter;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
@@ -61,12 +61,12 @@ final class MessageRouting {
 
     final ForwardedCopies forwarded = new ForwardedCopies(Duration.ofSeconds(5));
 
-    private final BrokerContext context;
+    private final ExchangeContext context;
     private final TopologyCopy topology;
     private final CombinedQueues queues;
     private final TopicWriter topics;
 
-    MessageRouting(BrokerContext context, TopologyCopy topology, CombinedQueues queues) {
+    MessageRouting(ExchangeContext context, TopologyCopy topology, CombinedQueues queues) {
         this.context = context;
         this.topology = topology;
         this.queues = queues;

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -11,7 +11,7 @@ import akkord.protocol.exchange.TopologyRequest;
 import akkord.protocol.exchange.TopologyRules;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.NodeImage;
-import akkord.protocol.services.broker.core.Router;
+import akkord.protocol.services.exchange.core.Router;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class TopologyCopy {
 
     private record Waiter(Runnable call, CompletableFuture<?> result, long sinceNanos) {}
 
-    private final BrokerContext context;
+    private final ExchangeContext context;
     private final ExchangeSettings settings;
     private final Consumer<Boolean> onRenewal;
 
@@ -56,7 +56,7 @@ final class TopologyCopy {
     private int position;
 
     /** @param onRenewal called after each renewal of the lease, with whether this node is to forward the records of topics */
-    TopologyCopy(BrokerContext context, ExchangeSettings settings, Consumer<Boolean> onRenewal) {
+    TopologyCopy(ExchangeContext context, ExchangeSettings settings, Consumer<Boolean> onRenewal) {
         this.context = context;
         this.settings = settings;
         this.onRenewal = onRenewal;

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -37,13 +37,13 @@ final class HostQueues implements Queues {
 
     private static final int GENERATED_CHARS = 24;
 
-    private final Broker broker;
+    private final NodeExchanges broker;
     private final String host;
     private final String principal;
     private final Queues cluster;
 
     /** @param principal the owner of the durable queues that this access names */
-    HostQueues(Broker broker, String host, String principal, Queues cluster) {
+    HostQueues(NodeExchanges broker, String host, String principal, Queues cluster) {
         this.principal = principal;
         this.broker = broker;
         this.host = host;

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import akkord.protocol.services.client.CallFailure;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class BrokerTest {
+class NodeExchangesTest {
 
     @ParameterizedTest
     @CsvSource({
@@ -19,7 +19,7 @@ class BrokerTest {
         "UNKNOWN_SERVER_ERROR, false"
     })
     void aForwardedMessageIsGivenUpOnlyForItsSizeOrContent(ErrorCode code, boolean isGivenUp) {
-        assertThat(Broker.refusesMessage(CallFailure.of(new RefusedException(code, "refused"))))
+        assertThat(NodeExchanges.refusesMessage(CallFailure.of(new RefusedException(code, "refused"))))
                 .isEqualTo(isGivenUp);
     }
 }

@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.memory.MemoryAccount;
@@ -33,12 +33,12 @@ final class TopicWriter {
 
     private record Call(PostedRecord record, long bytes, MemoryAccount memory, CompletableFuture<Void> done) {}
 
-    private final BrokerContext context;
+    private final ExchangeContext context;
 
     /** The topics with a write in progress. Guarded by this. */
     private final Map<String, Deque<Call>> waiting = new HashMap<>();
 
-    TopicWriter(BrokerContext context) {
+    TopicWriter(ExchangeContext context) {
         this.context = context;
     }
 

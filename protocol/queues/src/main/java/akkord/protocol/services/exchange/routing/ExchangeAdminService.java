@@ -1,4 +1,4 @@
-package akkord.protocol.services.broker;
+package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -71,11 +71,12 @@ public final class ExchangeAdminService implements ExchangeAdmin {
     private static final int TEXT_CHARS_MAX = 200;
     private static final long PEER_TIMEOUT_SECONDS = 5;
 
-    private final Supplier<Broker> broker;
+    private final Supplier<NodeExchanges> broker;
     private final Login caller;
     private final Function<NodeImage, ExchangeAdmin> peers;
 
-    public ExchangeAdminService(Supplier<Broker> broker, Login caller, Function<NodeImage, ExchangeAdmin> peers) {
+    public ExchangeAdminService(
+            Supplier<NodeExchanges> broker, Login caller, Function<NodeImage, ExchangeAdmin> peers) {
         this.broker = broker;
         this.caller = caller;
         this.peers = peers;
@@ -98,7 +99,7 @@ public final class ExchangeAdminService implements ExchangeAdmin {
     /** The queues go last, when no connection can declare them again. A repeated call deletes those that an interrupted one has left. */
     @Override
     public CompletionStage<DeleteVirtualHostResponse> deleteHost(DeleteVirtualHostRequest in) {
-        Broker node = broker.get();
+        NodeExchanges node = broker.get();
         Queues queues = new HostQueues(node, in.getName(), Caller.ANONYMOUS, node.queues);
         return node.read(topology -> topology.hosts().contains(in.getName()))
                 .thenCompose(existed -> node.change(new TopologyChange.RemoveHost(in.getName()))
@@ -182,7 +183,7 @@ public final class ExchangeAdminService implements ExchangeAdmin {
 
     @Override
     public CompletionStage<ListConnectionsResponse> listConnections(ListConnectionsRequest in) {
-        Broker node = broker.get();
+        NodeExchanges node = broker.get();
         CompletionStage<ListConnectionsResponse> all = completedFuture(ListConnectionsResponse.getDefaultInstance());
         MetadataImage image = node.context.metadata().image();
         for (NodeImage each : new TreeMap<>(image.nodes()).values()) {
@@ -212,7 +213,7 @@ public final class ExchangeAdminService implements ExchangeAdmin {
                         .build());
     }
 
-    private static ListConnectionsResponse connectionsOf(Broker node) {
+    private static ListConnectionsResponse connectionsOf(NodeExchanges node) {
         List<HostSession> sessions = node.connections.all();
         return ListConnectionsResponse.newBuilder()
                 .setTotal(sessions.size())
@@ -246,7 +247,7 @@ public final class ExchangeAdminService implements ExchangeAdmin {
     }
 
     private CompletionStage<Exchanges> open(String host, Login login) {
-        Broker node = broker.get();
+        NodeExchanges node = broker.get();
         return node.topology.whenCurrent(() -> {
             node.requireHost(hostName(host));
             return completedFuture(
