@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.qpid.protonj2.types.transport.Open;
 
 /**
  * The smallest door, and the example for a new one. A connection sends {@code USER PASSWORD}, then one command, then its lines:
@@ -116,7 +117,8 @@ public final class LineDoor implements Door {
         List<String> command = words(first.next());
         Credentials credentials =
                 login.size() == 2 ? new Credentials.Password(login.get(0), login.get(1)) : Credentials.NONE;
-        return services.logIn(new LoginRequest(address, Optional.empty(), credentials, ""))
+        return services.logIn(
+                        services.security().listener(), new LoginRequest(address, Optional.empty(), credentials, ""))
                 .thenCompose(client -> switch (command.get(0)) {
                     case "CREATE" -> create(client, command.get(1));
                     case "PUBLISH" -> completedFuture(publish(client, command.get(1)));

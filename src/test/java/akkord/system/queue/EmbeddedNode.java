@@ -75,8 +75,13 @@ final class EmbeddedNode implements AutoCloseable {
     }
 
     Client logIn(String user) {
-        return Inbox.await(services.logIn(new LoginRequest(
-                InetAddress.getLoopbackAddress(), Optional.empty(), new Credentials.Password(user, PASSWORD), "")));
+        return Inbox.await(services.logIn(
+                services.security().listener(),
+                new LoginRequest(
+                        InetAddress.getLoopbackAddress(),
+                        Optional.empty(),
+                        new Credentials.Password(user, PASSWORD),
+                        "")));
     }
 
     /** The settings of a Kafka client. */

@@ -117,11 +117,13 @@ public final class Authority {
 
     /** @param more settings {@code ssl.*} of the client */
     SSLSocket connect(String server, Map<String, String> more) throws IOException {
+        HostPort at = HostPort.parse(server);
+        return (SSLSocket) context(more).getSocketFactory().createSocket(at.host(), at.port());
+    }
+
+    SSLContext context(Map<String, String> more) {
         Map<String, String> settings = new HashMap<>(more);
         settings.put("ssl.truststore.location", certificate().toString());
-        SSLContext context =
-                TlsContexts.of(TlsSettings.of(settings::get)).current().context();
-        HostPort at = HostPort.parse(server);
-        return (SSLSocket) context.getSocketFactory().createSocket(at.host(), at.port());
+        return TlsContexts.of(TlsSettings.of(settings::get)).current().context();
     }
 }

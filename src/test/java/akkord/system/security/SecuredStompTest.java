@@ -157,33 +157,6 @@ class SecuredStompTest {
         }
     }
 
-    @Test
-    void aCertificateNamesTheUserAtAListenerWithoutSasl(@TempDir Path folder) throws Exception {
-        SecuredSettings mutual = new SecuredSettings(folder);
-        int port = Ports.free();
-        String option = mutual.option(
-                AUTHORIZER,
-                "listener.security.protocol.map=MAIN:SSL",
-                "ssl.client.auth=required",
-                "super.users=User:CN=owner,O=Tests");
-        try (RunningNode other = RunningNode.start(folder.resolve("node"), option, "--stomp-port=" + port)) {
-            for (String user : List.of("owner", "stranger")) {
-                Map<String, String> keys = Map.of(
-                        "ssl.keystore.type",
-                        "PEM",
-                        "ssl.keystore.location",
-                        mutual.authority().issue(user).store().toString());
-                try (StompClient client =
-                        new StompClient(mutual.authority().connect("127.0.0.1:" + port, keys)).connect()) {
-                    assertThat(client.request("SEND", "", "destination:/topic/a")
-                                    .header("code"))
-                            .as(other.logTail())
-                            .isEqualTo(user.equals("owner") ? null : "PERMISSION_DENIED");
-                }
-            }
-        }
-    }
-
     private static StompClient open() throws IOException {
         return new StompClient(settings.authority().connect("127.0.0.1:" + PORT, Map.of()));
     }

@@ -33,8 +33,8 @@ public final class Hosts {
         return slash > 0 && isInNetwork(text, text.substring(0, slash));
     }
 
-    /** @param pattern an ACL's host */
-    static boolean covers(String pattern, String host) {
+    /** @param pattern an address, a network, or {@code *} */
+    public static boolean covers(String pattern, String host) {
         if (pattern.equals(Acl.ANY_HOST) || pattern.equals(host)) return true;
         if (pattern.indexOf('/') >= 0) return isInNetwork(pattern, host);
         // an IPv6 address has many spellings, and a denial must hold in each

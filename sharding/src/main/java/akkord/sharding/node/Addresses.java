@@ -1,13 +1,19 @@
 package akkord.sharding.node;
 
+import akkord.protocol.net.ListenerUrl;
 import akkord.sharding.settings.NodeSettings;
 import akkord.sharding.settings.OptionalProtocol;
+import akkord.sharding.settings.SettingsException;
+import java.net.InetSocketAddress;
 import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** The ports of a node that starts: those of its settings, or free ones where the settings say 0. */
-record Addresses(int grpcPort, int kafkaPort, int clusterPort, Map<OptionalProtocol, Integer> optionalPorts) {
+record Addresses(int grpcPort, int kafkaPort, int clusterPort, Map<OptionalProtocol, List<ListenerUrl>> optionalPorts) {
 
     private static final int TRIES_MAX = 100;
 
@@ -20,8 +26,8 @@ record Addresses(int grpcPort, int kafkaPort, int clusterPort, Map<OptionalProto
         return optionalPorts.containsKey(protocol);
     }
 
-    /** The port of a protocol that is on. */
-    int port(OptionalProtocol protocol) {
+    /** The ports of a protocol that is on. */
+    List<ListenerUrl> ports(OptionalProtocol protocol) {
         return Objects.requireNonNull(optionalPorts.get(protocol));
     }
 
@@ -34,12 +40,25 @@ record Addresses(int grpcPort, int kafkaPort, int clusterPort, Map<OptionalProto
                 checkOptional(settings));
     }
 
-    private static Map<OptionalProtocol, Integer> checkOptional(NodeSettings settings) {
-        Map<OptionalProtocol, Integer> ports = new EnumMap<>(OptionalProtocol.class);
+    private static Map<OptionalProtocol, List<ListenerUrl>> checkOptional(NodeSettings settings) {
+        Map<OptionalProtocol, List<ListenerUrl>> ports = new EnumMap<>(OptionalProtocol.class);
+        Set<InetSocketAddress> seen = new HashSet<>();
         settings.optionalPorts()
-                .forEach((protocol, port) -> ports.put(
-                        protocol, FreePort.check(settings.host(), port, protocol.flag(), protocol.setting())));
+                .forEach((protocol, urls) -> ports.put(
+                        protocol,
+                        urls.stream().map(url -> check(protocol, url, seen)).toList()));
         return ports;
+    }
+
+    private static ListenerUrl check(OptionalProtocol protocol, ListenerUrl url, Set<InetSocketAddress> seen) {
+        String setting = protocol.listenersSetting() + " (" + url + ")";
+        if (url.port() != 0 && !seen.add(new InetSocketAddress(url.host(), url.port())))
+            throw new SettingsException("port " + url.port() + " is given twice: change " + protocol.setting() + " or "
+                    + protocol.listenersSetting());
+        return url.withPort(
+                url.isLikeGrpc()
+                        ? FreePort.check(url.host(), url.port(), protocol.flag(), protocol.setting())
+                        : FreePort.bind(url.host(), url.port(), setting, setting));
     }
 
     /**

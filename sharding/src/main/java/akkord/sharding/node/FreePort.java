@@ -30,7 +30,8 @@ final class FreePort {
         return bind(host, listener.port(), setting, setting);
     }
 
-    private static int bind(String host, int port, String hostSetting, String portSetting) {
+    /** Like {@link #check}, with the settings to name for the host and for the port. */
+    static int bind(String host, int port, String hostSetting, String portSetting) {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved())
             throw new StartFailedException(

@@ -4,11 +4,11 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akkord.persistence.journal.ReplicatedJournal;
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.net.ListenerUrl;
 import akkord.protocol.services.node.DoorRow;
 import akkord.sharding.data.DataFolders;
 import akkord.sharding.settings.HostPort;
 import akkord.sharding.settings.NodeSettings;
-import akkord.sharding.settings.OptionalProtocol;
 import com.typesafe.config.Config;
 import java.time.Clock;
 import java.time.Duration;
@@ -56,9 +56,10 @@ public final class Node {
     public String readyLine(Duration sinceStart) {
         String host = HostPort.bracketed(settings.advertisedHost());
         StringBuilder optional = new StringBuilder();
-        addresses
-                .optionalPorts()
-                .forEach((protocol, port) -> optional.append(", " + protocol.key() + " " + host + ":" + port));
+        addresses.optionalPorts().forEach((protocol, urls) -> {
+            for (ListenerUrl url : urls)
+                optional.append(", " + protocol.key() + " " + (url.isLikeGrpc() ? host + ":" + url.port() : url));
+        });
         return "akkord: node " + settings.nodeId() + " ready, grpc " + host + ":" + addresses.grpcPort() + ", kafka "
                 + host + ":" + addresses.kafkaPort() + ", cluster " + host + ":" + addresses.clusterPort() + optional
                 + ", data "
@@ -76,11 +77,6 @@ public final class Node {
 
     public int clusterPort() {
         return addresses.clusterPort();
-    }
-
-    /** The port of an optional protocol that is on. */
-    public int port(OptionalProtocol protocol) {
-        return addresses.port(protocol);
     }
 
     /**

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.door.kafka.handler.JournalQuorum;
 import akkord.protocol.metadata.CatchUp;
+import akkord.protocol.security.listener.NodeSecurity;
 import akkord.protocol.services.node.DoorContext;
 import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
@@ -17,6 +18,7 @@ record NodeParts(
         Config effective,
         Addresses addresses,
         KafkaListeners listeners,
+        NodeSecurity security,
         DoorContext context,
         PartitionPlane partitions,
         CatchUp catchUp,

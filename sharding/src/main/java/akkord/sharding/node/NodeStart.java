@@ -223,7 +223,7 @@ final class NodeStart {
                 : Addresses.check(settings);
         ImageCache cache = new ImageCache(settings.bounds().metadataWaitingMax());
         NodeSecurity security =
-                PortSecurity.read(broker, effective, plan.others().isEmpty(), cache, clock);
+                PortSecurity.read(settings, broker, effective, plan.others().isEmpty(), cache, clock);
         KafkaListeners listeners = KafkaListeners.check(settings, addresses, broker, security);
         PortSecurity.warning(security, listeners, addresses).ifPresent(LOG::warn);
         return new Checked(
@@ -338,6 +338,7 @@ final class NodeStart {
                 effective,
                 checked.addresses(),
                 checked.listeners(),
+                checked.security(),
                 context,
                 planes.partitions(),
                 planes.catchUp(),

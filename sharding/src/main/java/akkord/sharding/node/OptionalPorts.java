@@ -12,17 +12,22 @@ final class OptionalPorts {
 
     private OptionalPorts() {}
 
-    /** A row that is on if the protocol's port is set. */
+    /** A row that is on if the protocol has a port. */
     static DoorRow row(NodeParts node, OptionalProtocol protocol, DoorRow.Preparation prepare) {
         return new DoorRow(protocol.portName(), node.addresses().isOn(protocol), prepare);
     }
 
-    /** The port of a protocol that is on. It has the TLS and the logins of the gRPC port. */
+    /** The ports of a protocol that is on. */
     static DoorPort port(NodeParts node, OptionalProtocol protocol) {
         return new DoorPort(
                 protocol.name(),
-                new InetSocketAddress(node.settings().host(), node.addresses().port(protocol)),
-                node.context().security().listener(),
+                node.addresses().ports(protocol).stream()
+                        .map(url -> new DoorPort.Binding(
+                                url,
+                                new InetSocketAddress(url.host(), url.port()),
+                                node.security().named(url.name())))
+                        .toList(),
+                node.settings().advertisedHost(),
                 node.context().security().quotas(),
                 NodeMemory.of(node.system()),
                 () -> ConnectionCounts.of(node.context().settings().now()),

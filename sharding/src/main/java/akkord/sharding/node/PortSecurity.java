@@ -15,15 +15,18 @@ import akkord.protocol.config.SecurityProtocol;
 import akkord.protocol.config.TextFile;
 import akkord.protocol.door.kafka.connection.ListenerPort;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.net.ListenerUrl;
 import akkord.protocol.security.authentication.ClusterSecret;
 import akkord.protocol.security.authentication.Nonces;
 import akkord.protocol.security.listener.CertificateRenewal;
 import akkord.protocol.security.listener.NodeSecurity;
 import akkord.sharding.node.NodeStop.Step;
+import akkord.sharding.settings.NodeSettings;
 import akkord.sharding.settings.SettingsException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -50,13 +53,22 @@ final class PortSecurity {
      * @throws SettingsException a store or a setting cannot be used, or the cluster's secret is missing
      */
     static NodeSecurity read(
-            BrokerSettings broker, Config effective, boolean isAlone, MetadataCache metadata, Clock clock) {
+            NodeSettings settings,
+            BrokerSettings broker,
+            Config effective,
+            boolean isAlone,
+            MetadataCache metadata,
+            Clock clock) {
         try {
             Optional<ClusterSecret> secret = givenSecret(effective)
                     .or(() -> drawnSecret(broker, isAlone))
                     .map(text -> ClusterSecret.of(text, clock));
+            String[] optional = settings.optionalPorts().values().stream()
+                    .flatMap(List::stream)
+                    .map(ListenerUrl::name)
+                    .toArray(String[]::new);
             return NodeSecurity.of(
-                    broker, effective, secret, () -> metadata.image().security());
+                    broker, effective, secret, () -> metadata.image().security(), optional);
         } catch (IllegalArgumentException unusable) {
             throw new SettingsException(String.valueOf(unusable.getMessage()), unusable);
         }
@@ -104,26 +116,27 @@ final class PortSecurity {
     static Optional<String> warning(NodeSecurity security, KafkaListeners listeners, Addresses addresses) {
         List<String> open = new ArrayList<>();
         for (ListenerPort port : listeners.ports())
-            if (isExposed(port) && !port.security().authenticates())
+            if (isExposed(port.address()) && !port.security().authenticates())
                 open.add("the listener " + port.security().name() + " ("
                         + port.address().getPort() + ")");
-        if (isExposed(listeners.ports().get(0))) {
-            if (!security.grpc().authenticates()) {
-                open.add("the gRPC port (" + addresses.grpcPort() + ")");
-                addresses
-                        .optionalPorts()
-                        .forEach((protocol, port) -> open.add(protocol.portName() + " (" + port + ")"));
-            }
+        if (isExposed(listeners.ports().get(0).address())) {
+            if (!security.grpc().authenticates()) open.add("the gRPC port (" + addresses.grpcPort() + ")");
             if (security.secret().isEmpty())
                 open.add("the cluster port (" + addresses.clusterPort() + ", which " + SECRET_FILE + " closes)");
         }
+        addresses.optionalPorts().forEach((protocol, urls) -> {
+            for (ListenerUrl url : urls)
+                if (isExposed(new InetSocketAddress(url.host(), 0))
+                        && !security.named(url.name()).authenticates())
+                    open.add(protocol.portName() + " (" + url.port() + ")");
+        });
         if (open.isEmpty()) return Optional.empty();
         return Optional.of("any client that can reach this machine can connect without authentication at "
                 + String.join(", ", open) + ": see docs/security.md");
     }
 
-    private static boolean isExposed(ListenerPort port) {
-        return !port.address().getAddress().isLoopbackAddress();
+    private static boolean isExposed(InetSocketAddress address) {
+        return !address.getAddress().isLoopbackAddress();
     }
 
     /** With a secret, all that Akka sends among nodes goes by mutual TLS: membership, the journal, the controller, groups, pulses. */

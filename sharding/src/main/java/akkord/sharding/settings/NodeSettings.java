@@ -1,5 +1,6 @@
 package akkord.sharding.settings;
 
+import akkord.protocol.net.ListenerUrl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ public record NodeSettings(
         int kafkaPort,
         int grpcPort,
         int clusterPort,
-        Map<OptionalProtocol, Integer> optionalPorts,
+        Map<OptionalProtocol, List<ListenerUrl>> optionalPorts,
         List<HostPort> join,
         List<String> roles,
         Joining joining,
@@ -77,7 +78,7 @@ public record NodeSettings(
     }
 
     /** A copy with these ports. */
-    public NodeSettings withPorts(int kafka, int grpc, int cluster, Map<OptionalProtocol, Integer> optional) {
+    public NodeSettings withPorts(int kafka, int grpc, int cluster, Map<OptionalProtocol, List<ListenerUrl>> optional) {
         return with(kafka, grpc, cluster, optional, joining);
     }
 
@@ -99,7 +100,7 @@ public record NodeSettings(
     }
 
     private NodeSettings with(
-            int kafka, int grpc, int cluster, Map<OptionalProtocol, Integer> optional, Joining finding) {
+            int kafka, int grpc, int cluster, Map<OptionalProtocol, List<ListenerUrl>> optional, Joining finding) {
         return new NodeSettings(
                 nodeId,
                 dataFolder,

@@ -5,7 +5,7 @@ import java.util.Locale;
 /**
  * The table of protocols that are off until their port is set. A constant gives its protocol a flag of {@code akkord start} and
  * {@code akkord local}, a place in {@code --all-protocols}, the check for a free port, and an entry in the ready line. Its {@link
- * #setting} must be in reference.conf, with the default {@code ""}.
+ * #setting} and {@link #listenersSetting} must be in reference.conf, with the default {@code ""}.
  */
 public enum OptionalProtocol {
     AMQP(5672),
@@ -39,6 +39,14 @@ public enum OptionalProtocol {
 
     public String flag() {
         return "--" + key() + "-port";
+    }
+
+    public String listenersSetting() {
+        return "akkord." + key() + ".listeners";
+    }
+
+    public String listenersFlag() {
+        return "--" + key() + "-listeners";
     }
 
     /** For the log and for errors. */

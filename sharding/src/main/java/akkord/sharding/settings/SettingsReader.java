@@ -2,6 +2,8 @@ package akkord.sharding.settings;
 
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.net.ListenerUrl;
+import akkord.protocol.security.Hosts;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
@@ -86,7 +88,7 @@ public final class SettingsReader {
                 port("akkord.kafka.port"),
                 port("akkord.grpc.port"),
                 port("akkord.cluster.port"),
-                optionalPorts(),
+                optionalPorts(host),
                 each("akkord.cluster.join", HostPort::parse),
                 each("akkord.cluster.roles", SettingsReader::role),
                 joining(),
@@ -136,20 +138,42 @@ public final class SettingsReader {
         }
     }
 
-    private Map<OptionalProtocol, Integer> optionalPorts() {
-        Map<OptionalProtocol, Integer> ports = new EnumMap<>(OptionalProtocol.class);
+    private Map<OptionalProtocol, List<ListenerUrl>> optionalPorts(String host) {
+        Map<OptionalProtocol, List<ListenerUrl>> ports = new EnumMap<>(OptionalProtocol.class);
         for (OptionalProtocol protocol : OptionalProtocol.values()) {
+            List<ListenerUrl> urls = new ArrayList<>();
             String key = protocol.setting();
             String text = config.getString(key).strip();
             if (text.isEmpty()) {
-                if (config.getBoolean(OptionalProtocol.ALL_SETTING)) ports.put(protocol, protocol.usualPort());
+                if (config.getBoolean(OptionalProtocol.ALL_SETTING))
+                    urls.add(ListenerUrl.likeGrpc(host, protocol.usualPort()));
             } else if (text.matches("\\d{1,5}") && Integer.parseInt(text) <= PORT_MAX) {
-                ports.put(protocol, Integer.parseInt(text));
+                urls.add(ListenerUrl.likeGrpc(host, Integer.parseInt(text)));
             } else if (!text.equals(OptionalProtocol.OFF)) {
                 problems.add(key + " must be between 0 and " + PORT_MAX + ", or off, not " + text + where(key));
             }
+            addListeners(protocol, host, urls);
+            if (!urls.isEmpty()) ports.put(protocol, List.copyOf(urls));
         }
+        each("akkord.doors.trusted-proxies", SettingsReader::network);
         return ports;
+    }
+
+    private void addListeners(OptionalProtocol protocol, String host, List<ListenerUrl> urls) {
+        String key = protocol.listenersSetting();
+        try {
+            for (String text : config.getString(key).split(","))
+                if (!text.isBlank()) urls.add(ListenerUrl.parse(text.strip(), host));
+        } catch (IllegalArgumentException e) {
+            problems.add(key + ": " + e.getMessage() + where(key));
+        }
+        if (protocol == OptionalProtocol.SQL && urls.stream().anyMatch(url -> url.isWebSocket()))
+            problems.add(key + ": SQL is not served over WebSocket" + where(key));
+    }
+
+    private static String network(String text) {
+        if (Hosts.address(text) != null || Hosts.isNetwork(text)) return text;
+        throw new IllegalArgumentException("\"" + text + "\" is not an IP address or a network such as 10.0.0.0/8");
     }
 
     private int port(String key) {

@@ -38,7 +38,8 @@ class PortSecurityTest {
 
     private record Ports(NodeSettings settings, NodeSecurity security, KafkaListeners listeners) {
         Optional<String> warning() {
-            return PortSecurity.warning(security, listeners, PORTS);
+            return PortSecurity.warning(
+                    security, listeners, new Addresses(8080, 9192, 25520, settings.optionalPorts()));
         }
     }
 
@@ -60,6 +61,14 @@ class PortSecurityTest {
                         .orElseThrow())
                 .contains("gRPC")
                 .doesNotContain("cluster port");
+    }
+
+    @Test
+    void eachListenerOfAnOptionalProtocolIsWarnedOfByItsOwnRules() {
+        String urls = "PLAINTEXT://0.0.0.0:1883,SASL_PLAINTEXT://0.0.0.0:1884,PLAINTEXT://:1885";
+        assertThat(read(true, "akkord.mqtt.listeners=" + urls).warning().orElseThrow())
+                .contains("MQTT port (1883)")
+                .doesNotContain("1884", "1885");
     }
 
     @Test
@@ -125,6 +134,11 @@ class PortSecurityTest {
             sasl.server.callback.handler.class=com.Directory | are not loaded
             sasl.jaas.config=Module required user_a hunter2; | sasl.jaas.config cannot be read
             akkord.cluster.secret=hunter2                    | at least 32
+            akkord.mqtt.listeners=SSL://:8883                | set ssl.keystore.location
+            akkord.mqtt.listeners=DEVICES://:8883            | must give the listener DEVICES
+            akkord.mqtt.listeners=SSL+wss://:8883            | only +ws and +proxy
+            akkord.sql.listeners=PLAINTEXT+ws://:5433        | not served over WebSocket
+            akkord.doors.trusted-proxies=balancer            | not an IP address
             """)
     void whatCannotBeUsedIsRefusedInASentence(String setting, String sentence) {
         assertThatThrownBy(() -> read(true, SASL, NAMED, "sasl.enabled.mechanisms=PLAIN", setting))
@@ -142,7 +156,7 @@ class PortSecurityTest {
         NodeSettings settings = SettingsReader.read(layers);
         BrokerSettings broker = SettingsReader.broker(layers);
         NodeSecurity security =
-                PortSecurity.read(broker, layers.effective(), isAlone, new ImageCache(1), Clock.systemUTC());
+                PortSecurity.read(settings, broker, layers.effective(), isAlone, new ImageCache(1), Clock.systemUTC());
         return new Ports(settings, security, KafkaListeners.check(settings, PORTS, broker, security));
     }
 }

@@ -4,11 +4,13 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.security.listener.ListenerSecurity;
 import akkord.protocol.websocket.WebSocketPeer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
@@ -43,10 +45,12 @@ public final class DoorConnection {
     /** Reserved for a delivery of unknown size while the budget is short. */
     private static final long TURN_BYTES = 1 << 20;
 
+    private static final String UNSENT = "unsent";
+
     private final Channel channel;
     private final DoorPort port;
     private final Duration closeTimeout;
-    private final @Nullable ChannelTls tls;
+    private final ListeningPort listening;
     private final @Nullable WebSocketPeer webSocket;
     private final InetSocketAddress remote;
     private final IncomingFrame incoming;
@@ -59,16 +63,17 @@ public final class DoorConnection {
 
     DoorConnection(
             Channel channel,
+            InetSocketAddress remote,
             DoorPort port,
             Duration closeTimeout,
-            @Nullable ChannelTls tls,
+            ListeningPort listening,
             @Nullable WebSocketPeer webSocket) {
         this.channel = channel;
         this.port = port;
         this.closeTimeout = closeTimeout;
-        this.tls = tls;
+        this.listening = listening;
         this.webSocket = webSocket;
-        remote = (InetSocketAddress) channel.remoteAddress();
+        this.remote = remote;
 
         incoming = new IncomingFrame(
                 port.memory(), executor(), waits -> setPaused(IncomingFrame.class, waits), () -> abort(STALLED));
@@ -78,13 +83,16 @@ public final class DoorConnection {
         });
     }
 
-    void start(Runnable leavePendingLogins) {
-        onLoggedIn = leavePendingLogins;
-        channel.pipeline().addFirst(new UnsentBytes(port.memory(), unsentPool(), () -> abort(STALLED), this::abort));
+    /** @param framing stands between TLS and the door; null if there is none */
+    void start(@Nullable ChannelHandler framing) {
+        onLoggedIn = listening.pendingLogins().enter(channel, address(), listening.loginBounds());
+        channel.pipeline()
+                .addLast(UNSENT, new UnsentBytes(port.memory(), unsentPool(), () -> abort(STALLED), this::abort));
+        if (framing != null) channel.pipeline().addLast(framing);
         channel.pipeline().addLast(new Input());
     }
 
-    /** A WebSocket's frames are on the heap, as the HTTP port needs them. */
+    /** The frames of a WebSocket at the HTTP port are on the heap. */
     private Pool unsentPool() {
         return webSocket == null ? Pool.DOOR_UNSENT : Pool.HTTP_RECORDS;
     }
@@ -119,7 +127,7 @@ public final class DoorConnection {
 
     /** Whether each write becomes a message of a WebSocket. */
     public boolean isWebSocket() {
-        return webSocket != null;
+        return webSocket != null || listening.binding().url().isWebSocket();
     }
 
     /** Runs tasks on the connection's event loop, and drops them once the node has stopped it. */
@@ -131,6 +139,16 @@ public final class DoorConnection {
                 LOG.debug("a task of the connection of {} came after the stop", remote);
             }
         };
+    }
+
+    /** The client's address. Behind a proxy it differs from the channel's. */
+    public InetSocketAddress remote() {
+        return remote;
+    }
+
+    /** The TLS and the login rules of the port that the client has connected to. */
+    public ListenerSecurity security() {
+        return listening.binding().security();
     }
 
     public InetAddress address() {
@@ -145,16 +163,17 @@ public final class DoorConnection {
 
     /** Whether the listener has TLS, so that the client must not log in before {@link #startTls}. */
     public boolean requiresTls() {
-        return tls != null;
+        return listening.tls() != null;
     }
 
     /** Encrypts everything that is written or read from now on. Only for {@link DoorListener#bindWithStartTls}. */
     public void startTls() {
-        encryption = Objects.requireNonNull(tls, "the listener has no TLS").server(channel.alloc());
+        encryption = Objects.requireNonNull(listening.tls(), "the listener has no TLS")
+                .server(channel.alloc());
         encryption.handshakeFuture().addListener(done -> {
             if (!done.isSuccess()) abort("TLS failed: " + ChannelTls.reason(done.cause()));
         });
-        channel.pipeline().addFirst(encryption);
+        channel.pipeline().addAfter(UNSENT, null, encryption);
     }
 
     /** Ends the deadline of the login. */

@@ -2,11 +2,15 @@ package akkord.protocol.net;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import akkord.protocol.address.AllowedHosts;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metrics.Metric;
 import akkord.protocol.metrics.Reporter;
+import akkord.protocol.security.Hosts;
 import akkord.protocol.security.authentication.AuthenticationBounds;
+import akkord.protocol.websocket.WebSocketEndpoint;
+import akkord.protocol.websocket.WebSocketEndpoint.MessageType;
 import akkord.protocol.websocket.WebSocketPeer;
 import akkord.protocol.websocket.WebSocketSession;
 import com.typesafe.config.Config;
@@ -27,18 +31,19 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts the connections of an optional door, on its port and over WebSocket. A connection passes the quota on new connections, the
+ * Accepts the connections of an optional door, on its ports and over the WebSocket of the HTTP port. A connection passes the quota on new connections, the
  * connection limits and the memory budget, and gets a deadline for its login. The door then adds its handlers. Any thread.
  */
 public final class DoorListener {
@@ -47,9 +52,6 @@ public final class DoorListener {
 
     /** The channel, its pipeline, the door's state, and an incomplete frame that is too small to be counted by itself. */
     private static final long CONNECTION_BYTES = 8 << 10;
-
-    /** An estimate; BoringSSL keeps most of a connection's state outside the heap. */
-    private static final long TLS_BYTES = 14 << 10;
 
     /** Netty's default, which an allocator that the connections share does not get by itself. */
     private static final int READS_IN_A_ROW_MAX = 16;
@@ -63,12 +65,15 @@ public final class DoorListener {
     private final Duration closeTimeout;
     private final Duration drainTimeout;
     private final AuthenticationBounds loginBounds;
-    private final @Nullable ChannelTls tls;
+    private final List<ListeningPort> ports;
+    private final List<String> trustedProxies;
     private final ConnectionLimits limits;
-    private final PendingLogins pendingLogins = new PendingLogins();
+    private final PendingLogins pendingHeaders = new PendingLogins();
     private final Set<DoorConnection> connections = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
-    private volatile @Nullable Channel server;
+    private final List<Channel> servers = new CopyOnWriteArrayList<>();
+    private volatile List<String> subprotocols = List.of();
+    private volatile MessageType messageType = MessageType.BINARY;
     private volatile boolean isUnbound;
 
     /** @param onConnection adds the door's handlers to the end of the pipeline; runs on the connection's event loop */
@@ -92,35 +97,56 @@ public final class DoorListener {
         unsent = new WriteBufferWaterMark(unsentBytesMax / 2, unsentBytesMax);
         closeTimeout = own.getDuration("close-timeout");
         drainTimeout = own.getDuration("drain-timeout");
-        tls = port.security().protocol().isEncrypted() ? new ChannelTls(port.security()) : null;
-        loginBounds = loginBounds(port);
+        trustedProxies = own.getStringList("trusted-proxies");
+        loginBounds = AuthenticationBounds.of(port.config());
+        ports = port.bindings().stream()
+                .map(binding -> ListeningPort.of(binding, loginBounds))
+                .toList();
         limits = new ConnectionLimits(port.counts());
     }
 
-    /** Without TLS and passwords a login costs nothing, so a burst of clients is limited only by the deadline. */
-    private static AuthenticationBounds loginBounds(DoorPort port) {
-        AuthenticationBounds bounds = AuthenticationBounds.of(port.config());
-        if (port.security().protocol().isEncrypted()
-                || port.security().protocol().hasSasl()) return bounds;
-        return new AuthenticationBounds(
-                bounds.timeout(),
-                Integer.MAX_VALUE,
-                bounds.requestBytesMax(),
-                bounds.waitingMax(),
-                bounds.jwksTimeout());
+    /**
+     * Sets how the protocol is spoken over WebSocket. Call it before {@link #bind}.
+     *
+     * @param subprotocols the preferred one first
+     */
+    public void overWebSocket(List<String> subprotocols, MessageType messageType) {
+        this.subprotocols = subprotocols;
+        this.messageType = messageType;
     }
 
-    /** Opens the port for a protocol that begins with the TLS handshake, if there is TLS. Fails if the address cannot be bound. */
+    /** Returns the WebSocket for the HTTP port. It is empty unless the door has a port with the HTTP port's TLS and logins. */
+    public Optional<WebSocketEndpoint> httpEndpoint() {
+        return ports.stream()
+                .filter(one -> one.binding().url().isLikeGrpc())
+                .findFirst()
+                .map(one -> new WebSocketEndpoint(
+                        "/" + key(),
+                        port.protocol() + " over WebSocket",
+                        subprotocols,
+                        messageType,
+                        peer -> acceptWebSocket(one, peer)));
+    }
+
+    /** Opens the ports for a protocol that begins with the TLS handshake, if there is TLS. Fails if an address cannot be bound. */
     public CompletionStage<?> bind() {
         return bind(true);
     }
 
-    /** Opens the port for a protocol that negotiates TLS. Its door calls {@link DoorConnection#startTls}. */
+    /** Opens the ports for a protocol that negotiates TLS. Its door calls {@link DoorConnection#startTls}. */
     public CompletionStage<?> bindWithStartTls() {
         return bind(false);
     }
 
     private CompletionStage<?> bind(boolean startsWithTls) {
+        return CompletableFuture.allOf(
+                        ports.stream().map(one -> bind(one, startsWithTls)).toArray(CompletableFuture[]::new))
+                .whenComplete((bound, failure) -> {
+                    if (failure != null) loops.shutdownGracefully(0, 0, MILLISECONDS);
+                });
+    }
+
+    private CompletableFuture<?> bind(ListeningPort listening, boolean startsWithTls) {
         ChannelFuture binding = new ServerBootstrap()
                 .group(loops)
                 .channel(transport.serverChannel())
@@ -134,53 +160,85 @@ public final class DoorListener {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        acceptSocket(channel, startsWithTls);
+                        Consumer<InetSocketAddress> onClient =
+                                client -> acceptSocket(channel, client, listening, startsWithTls);
+                        if (listening.binding().url().isProxied()) awaitProxyHeader(channel, onClient);
+                        else onClient.accept((InetSocketAddress) channel.remoteAddress());
                     }
                 })
-                .bind(port.address());
-        server = binding.channel();
-        return stage(binding).whenComplete((bound, failure) -> {
-            if (failure != null) loops.shutdownGracefully(0, 0, MILLISECONDS);
-        });
+                .bind(listening.binding().address());
+        servers.add(binding.channel());
+        return stage(binding);
     }
 
-    /** The port as bound, which resolves a requested port of 0. */
-    public int port() {
-        Channel bound = server;
-        return bound == null ? port.address().getPort() : ((InetSocketAddress) bound.localAddress()).getPort();
+    /** The ports as bound, which resolves a requested port of 0. */
+    List<Integer> boundPorts() {
+        return servers.stream()
+                .map(server -> ((InetSocketAddress) server.localAddress()).getPort())
+                .toList();
     }
 
     /** Serves a WebSocket as one more connection, which the door sees as a channel. Each buffer that it writes is one message. */
-    public WebSocketSession acceptWebSocket(WebSocketPeer peer) {
+    private WebSocketSession acceptWebSocket(ListeningPort likeGrpc, WebSocketPeer peer) {
         WebSocketChannel channel = new WebSocketChannel(peer, loops.next(), closeTimeout);
         channel.pipeline().addLast(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel registered) {
                 // The HTTP port has applied the quota on new connections.
-                accept(new DoorConnection(channel, port, closeTimeout, null, peer), connectionBytes);
+                DoorConnection connection =
+                        new DoorConnection(channel, peer.address(), port, closeTimeout, likeGrpc, peer);
+                if (!admit(connection, connectionBytes)) return;
+                connection.start(null);
+                onConnection.accept(connection);
             }
         });
         return channel.start();
     }
 
-    private void acceptSocket(Channel channel, boolean startsWithTls) {
-        DoorConnection connection = new DoorConnection(channel, port, closeTimeout, tls, null);
+    /** The limits and quotas apply afterwards, to the address that the header names. */
+    private void awaitProxyHeader(Channel channel, Consumer<InetSocketAddress> onClient) {
+        InetAddress proxy = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        if (trustedProxies.stream().noneMatch(trusted -> Hosts.covers(trusted, proxy.getHostAddress()))) {
+            refuse(channel, proxy, "it is not in akkord.doors.trusted-proxies");
+            return;
+        }
+        Runnable leave = pendingHeaders.enter(channel, proxy, loginBounds);
+        channel.pipeline()
+                .addLast(new ProxyHeader(onClient.andThen(client -> leave.run()), why -> refuse(channel, proxy, why)));
+    }
+
+    private void acceptSocket(
+            Channel channel, InetSocketAddress client, ListeningPort listening, boolean startsWithTls) {
+        DoorConnection connection = new DoorConnection(channel, client, port, closeTimeout, listening, null);
         OptionalLong delayNanos = port.quotas().connect(connection.address());
         if (delayNanos.isEmpty()) {
             refuse(connection, "it is above the quota on new connections");
             return;
         }
         connection.pauseFor(delayNanos.getAsLong());
-        if (tls != null && startsWithTls) connection.startTls();
-        accept(connection, connectionBytes + (tls == null ? 0 : TLS_BYTES));
+        if (!admit(connection, connectionBytes + listening.transportBytes())) return;
+        connection.start(connection.isWebSocket() ? upgrade(connection) : null);
+        if (connection.requiresTls() && startsWithTls) connection.startTls();
+        if (!connection.isWebSocket()) onConnection.accept(connection);
     }
 
-    private void accept(DoorConnection connection, long heapBytes) {
+    private WebSocketUpgrade upgrade(DoorConnection connection) {
+        Config http = port.config().getConfig("akkord.http");
+        WebSocketHandshake handshake = new WebSocketHandshake(
+                subprotocols,
+                connection.security().protocol(),
+                AllowedHosts.of(http.getStringList("allowed-hosts"), port.advertisedHost()),
+                http.getStringList("allowed-origins"));
+        return new WebSocketUpgrade(connection, handshake, messageType, () -> onConnection.accept(connection));
+    }
+
+    /** Counts the connection against the limits. Returns false if it has been refused. */
+    private boolean admit(DoorConnection connection, long heapBytes) {
         Channel channel = connection.channel();
         InetAddress address = connection.address();
         if (!limits.enter(address)) {
             refuse(connection, limits.total() + " connections are open (max.connections, max.connections.per.ip)");
-            return;
+            return false;
         }
         MemoryAccount account = port.memory().open(Pool.DOOR_CONNECTIONS);
         connections.add(connection);
@@ -194,14 +252,18 @@ public final class DoorListener {
         else if (!account.tryReserve(heapBytes)) refuse(connection, MemoryAccount.EXHAUSTED);
         else {
             channel.config().setWriteBufferWaterMark(unsent);
-            connection.start(pendingLogins.enter(channel, address, loginBounds));
-            onConnection.accept(connection);
+            return true;
         }
+        return false;
     }
 
     private void refuse(DoorConnection connection, String why) {
-        LOG.info("refusing a {} connection of {}: {}", port.protocol(), connection.address(), why);
-        connection.channel().close();
+        refuse(connection.channel(), connection.address(), why);
+    }
+
+    private void refuse(Channel channel, InetAddress address, String why) {
+        LOG.info("refusing a {} connection of {}: {}", port.protocol(), address, why);
+        channel.close();
     }
 
     /** Accepts no more connections, and tells the open ones to finish ({@link DoorConnection#onStop}). */
@@ -209,8 +271,8 @@ public final class DoorListener {
         isUnbound = true;
         connections.forEach(DoorConnection::stop);
         if (connections.isEmpty()) allClosed.complete(null);
-        Channel bound = server;
-        return bound == null ? CompletableFuture.allOf() : stage(bound.close());
+        return CompletableFuture.allOf(
+                servers.stream().map(server -> stage(server.close())).toArray(CompletableFuture[]::new));
     }
 
     /** Waits until the connections have closed, closes those that are left after the drain timeout, and ends the threads. */
@@ -234,7 +296,7 @@ public final class DoorListener {
         return port.protocol().toLowerCase(Locale.ROOT);
     }
 
-    private static CompletionStage<?> stage(Future<?> future) {
+    private static CompletableFuture<?> stage(Future<?> future) {
         CompletableFuture<Void> stage = new CompletableFuture<>();
         future.addListener(done -> {
             if (done.isSuccess()) stage.complete(null);

@@ -5,10 +5,11 @@ import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.listener.ListenerSecurity;
 import com.typesafe.config.Config;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The address of an optional door, and the parts of the node that its {@link DoorListener} needs.
+ * The ports of an optional door, and the parts of the node that its {@link DoorListener} needs.
  *
  * @param protocol such as {@code STOMP}, for the log, threads and metrics
  * @param counts supplies the current limits on connections
@@ -16,9 +17,13 @@ import java.util.function.Supplier;
  */
 public record DoorPort(
         String protocol,
-        InetSocketAddress address,
-        ListenerSecurity security,
+        List<Binding> bindings,
+        String advertisedHost,
         QuotaLedger quotas,
         MemoryBudget memory,
         Supplier<ConnectionCounts> counts,
-        Config config) {}
+        Config config) {
+
+    /** @param address the URL's host and port, resolved */
+    public record Binding(ListenerUrl url, InetSocketAddress address, ListenerSecurity security) {}
+}

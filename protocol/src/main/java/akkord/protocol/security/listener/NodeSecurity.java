@@ -10,6 +10,7 @@ import akkord.protocol.security.tls.TlsEngine;
 import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -17,29 +18,48 @@ import java.util.stream.Stream;
  * The security settings of a node's ports.
  *
  * @param kafka the listeners of Kafka's protocol, the inter-broker listener first
+ * @param optional the listeners that only optional protocols use
  */
-public record NodeSecurity(List<ListenerSecurity> kafka, ListenerSecurity grpc) {
+public record NodeSecurity(List<ListenerSecurity> kafka, ListenerSecurity grpc, List<ListenerSecurity> optional) {
 
-    public static final NodeSecurity OPEN = new NodeSecurity(List.of(ListenerSecurity.OPEN), ListenerSecurity.OPEN);
+    public static final NodeSecurity OPEN =
+            new NodeSecurity(List.of(ListenerSecurity.OPEN), ListenerSecurity.OPEN, List.of());
 
     /**
      * Reads every key store.
      *
      * @param config the whole configuration of the node
      * @param users supplies the current users
+     * @param optionalNames the names of the optional protocols' listeners
      * @throws IllegalArgumentException the settings cannot be used
      */
     public static NodeSecurity of(
-            BrokerSettings broker, Config config, Optional<ClusterSecret> secret, Supplier<SecurityImage> users) {
+            BrokerSettings broker,
+            Config config,
+            Optional<ClusterSecret> secret,
+            Supplier<SecurityImage> users,
+            String... optionalNames) {
         TlsEngine engine = TlsEngine.named(config.getString("akkord.tls.engine"));
         SecurityReader reader = new SecurityReader(AuthenticationBounds.of(config), engine, secret, users);
         DeclaredListeners declared = new DeclaredListeners(broker::text);
         String grpc = DeclaredListeners.GRPC;
+        Function<String, ListenerSecurity> read =
+                name -> reader.read(name, declared.protocol(name), ListenerConfig.of(broker, name));
         return new NodeSecurity(
-                declared.names().stream()
-                        .map(name -> reader.read(name, declared.protocol(name), ListenerConfig.of(broker, name)))
-                        .toList(),
-                reader.read(grpc, declared.protocol(grpc), ListenerConfig.of(broker, grpc, declared.interBroker())));
+                declared.names().stream().map(read).toList(),
+                reader.read(grpc, declared.protocol(grpc), ListenerConfig.of(broker, grpc, declared.interBroker())),
+                Stream.of(optionalNames)
+                        .distinct()
+                        .filter(name -> !name.equals(grpc) && !declared.names().contains(name))
+                        .map(read)
+                        .toList());
+    }
+
+    public ListenerSecurity named(String name) {
+        return all().stream()
+                .filter(listener -> listener.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     public ListenerSecurity interBroker() {
@@ -52,6 +72,6 @@ public record NodeSecurity(List<ListenerSecurity> kafka, ListenerSecurity grpc) 
     }
 
     public List<ListenerSecurity> all() {
-        return Stream.concat(kafka.stream(), Stream.of(grpc)).toList();
+        return Stream.of(kafka, List.of(grpc), optional).flatMap(List::stream).toList();
     }
 }

@@ -2,29 +2,26 @@ package akkord.protocol.door.amqp;
 
 import akkord.protocol.door.amqp.v091.Amqp091;
 import akkord.protocol.door.amqp.v10.Amqp10;
-import akkord.protocol.metrics.Reporter;
 import akkord.protocol.net.DoorListener;
 import akkord.protocol.net.DoorPort;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.websocket.WebSocketEndpoint;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 
 /** AMQP 0-9-1 and 1.0 on one port. */
-public final class AmqpDoor implements Door {
+public final class AmqpDoor {
 
-    private final DoorListener listener;
-
-    private AmqpDoor(DoorListener listener) {
-        this.listener = listener;
-    }
+    private AmqpDoor() {}
 
     /** @param version of the node, for the server's properties */
     public static Door prepare(NodeServices services, DoorPort port, String version) {
         List<AmqpVersion> versions = versions(services, port, version);
-        return new AmqpDoor(new DoorListener(
-                port, connection -> connection.channel().pipeline().addLast(new VersionSwitch(connection, versions))));
+        DoorListener listener = new DoorListener(
+                port, connection -> connection.channel().pipeline().addLast(new VersionSwitch(connection, versions)));
+        listener.overWebSocket(List.of("amqp"), WebSocketEndpoint.MessageType.BINARY);
+        return Door.of(listener::bind, listener::unbind, listener::drain, listener.metrics());
     }
 
     /** The table of versions. */
@@ -33,25 +30,5 @@ public final class AmqpDoor implements Door {
         versions.add(new AmqpVersion(AmqpVersion::is091, new Amqp091(services, port, version)::handler));
         versions.add(new AmqpVersion(AmqpVersion::is10, new Amqp10(services, port, version)::handler));
         return versions;
-    }
-
-    @Override
-    public CompletionStage<Open> open() {
-        return listener.bind().thenApply(bound -> new Open() {
-            @Override
-            public CompletionStage<?> unbind() {
-                return listener.unbind();
-            }
-
-            @Override
-            public CompletionStage<?> drain() {
-                return listener.drain();
-            }
-
-            @Override
-            public List<Reporter> metrics() {
-                return List.of(listener.metrics());
-            }
-        });
     }
 }

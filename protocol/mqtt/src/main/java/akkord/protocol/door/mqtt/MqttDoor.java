@@ -9,12 +9,12 @@ import akkord.protocol.net.DoorPort;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.NodeServices;
-import akkord.protocol.websocket.WebSocketEndpoint;
 import akkord.protocol.websocket.WebSocketEndpoint.MessageType;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.qpid.protonj2.types.transport.Open;
 
-/** Serves MQTT on its port, and over WebSocket at {@code /mqtt} of the HTTP port. */
+/** Serves MQTT on its ports, and over WebSocket at {@code /mqtt} of the HTTP port. */
 public final class MqttDoor implements Door, Door.Open {
 
     private final Broker broker;
@@ -26,12 +26,8 @@ public final class MqttDoor implements Door, Door.Open {
         listener =
                 new DoorListener(port, MqttConnection.FIXED_BYTES, connection -> MqttConnection.serve(own, connection));
         services.serveMqtt(new MqttAdmin(own));
-        services.addWebSocket(new WebSocketEndpoint(
-                "/mqtt",
-                "MQTT over WebSocket",
-                List.of("mqtt", "mqttv3.1"),
-                MessageType.BINARY,
-                listener::acceptWebSocket));
+        listener.overWebSocket(List.of("mqtt", "mqttv3.1"), MessageType.BINARY);
+        listener.httpEndpoint().ifPresent(services::addWebSocket);
     }
 
     public static Door prepare(NodeServices services, DoorContext node, DoorPort port) {

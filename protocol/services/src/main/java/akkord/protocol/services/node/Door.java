@@ -4,6 +4,7 @@ import akkord.protocol.metrics.Reporter;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** A protocol's front end that is ready to open its ports. */
 @FunctionalInterface
@@ -11,6 +12,30 @@ public interface Door {
 
     /** Called once the node's partitions are open. Fails, and with it the node's start, if a port cannot be bound. */
     CompletionStage<? extends Open> open();
+
+    /** A door that is only a listener. The steps are {@link #open}, {@link Open#unbind} and {@link Open#drain}. */
+    static Door of(
+            Supplier<CompletionStage<?>> bind,
+            Supplier<CompletionStage<?>> unbind,
+            Supplier<CompletionStage<?>> drain,
+            Reporter metrics) {
+        return () -> bind.get().thenApply(bound -> new Open() {
+            @Override
+            public CompletionStage<?> unbind() {
+                return unbind.get();
+            }
+
+            @Override
+            public CompletionStage<?> drain() {
+                return drain.get();
+            }
+
+            @Override
+            public List<Reporter> metrics() {
+                return List.of(metrics);
+            }
+        });
+    }
 
     /** A door that accepts connections. */
     interface Open {

@@ -9,6 +9,7 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.authentication.AuthenticationException;
+import akkord.protocol.security.listener.ListenerSecurity;
 import akkord.protocol.services.access.DoorSecurity;
 import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.access.GuardedServices;
@@ -51,7 +52,6 @@ public final class NodeServices {
 
     private final ActorSystem<?> system;
     private final DoorSecurity security;
-    private final Logins logins;
     private final Map<String, MethodRow> rights;
     private final GuardedServices guarded;
     private final Clients clients;
@@ -87,7 +87,6 @@ public final class NodeServices {
                 .collect(Collectors.toSet()));
         all.add(new Service<>(Health.name, Health.class, health));
         guarded = new GuardedServices(all, rights, guards);
-        logins = new Logins(security.listener(), metadata, system.executionContext());
         sharedReader = Suppliers.memoize(() -> new SharedReader(system, metadata, ownClient(), security));
     }
 
@@ -104,12 +103,12 @@ public final class NodeServices {
     }
 
     /**
-     * Logs a client in, and logs a refusal with its reason.
+     * Logs a client in by the rules of the port that it came to, and logs a refusal with its reason.
      *
      * @return fails with UNAUTHENTICATED, or with UNAVAILABLE if the credentials cannot be checked now
      */
-    public CompletionStage<Client> logIn(LoginRequest request) {
-        return logins.check(request).handle((login, failure) -> {
+    public CompletionStage<Client> logIn(ListenerSecurity listener, LoginRequest request) {
+        return logins(listener).check(request).handle((login, failure) -> {
             if (failure == null) return client(login);
             if (GrpcStatuses.cause(failure) instanceof AuthenticationException refused)
                 LOG.info("refusing the login of {}: {}", request.address().getHostAddress(), refused.reason());
@@ -118,8 +117,8 @@ public final class NodeServices {
     }
 
     /** For a door that authenticates every request, and so orders the checks and limits the logging itself. */
-    public Logins logins() {
-        return logins;
+    public Logins logins(ListenerSecurity listener) {
+        return new Logins(listener, metadata, system.executionContext());
     }
 
     public Client client(Login login) {

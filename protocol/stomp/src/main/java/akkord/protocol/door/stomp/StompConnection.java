@@ -195,6 +195,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
 
     private CompletionStage<?> logIn(Connect terms) {
         return services.logIn(
+                        connection.security(),
                         new LoginRequest(connection.address(), connection.tls(), terms.credentials(), terms.clientId()))
                 .thenComposeAsync(client -> openHost(client, terms), connection.executor());
     }

@@ -54,7 +54,8 @@ final class GuardedRequests implements PortAccess {
         this.settings = settings;
         this.services = services;
         budgetBytes = NodeMemory.of(system).limits().heapBytes();
-        logins = new RequestLogins(services.security(), services.logins(), system.executionContext());
+        logins = new RequestLogins(
+                services.security(), services.logins(services.security().listener()), system.executionContext());
         reflection = ServerReflection.create(
                 GrpcServices.PUBLIC.stream().map(ServiceRow::description).toList(), system);
         GrpcServices.PUBLIC.forEach(row -> byName.put(row.description().name(), row));

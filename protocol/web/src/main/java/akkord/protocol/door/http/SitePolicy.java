@@ -1,13 +1,13 @@
 package akkord.protocol.door.http;
 
+import akka.http.javadsl.model.Host;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.Uri;
 import akka.http.javadsl.model.headers.RawHeader;
-import java.util.ArrayList;
+import akkord.protocol.address.AllowedHosts;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,30 +16,28 @@ import java.util.regex.Pattern;
  * Protects against cross-site requests, which would use a visitor's credentials and network access. It relies on
  * headers that a page cannot set, so programs need no CSRF token.
  *
- * <p>
- *
- * @param hosts see {@code akkord.http.allowed-hosts}
  * @param origins see {@code akkord.http.allowed-origins}
  */
-record SitePolicy(List<String> hosts, List<String> origins) {
+record SitePolicy(AllowedHosts hosts, List<String> origins) {
 
-    private static final String ANY_HOST = "*";
     private static final Pattern ORIGIN = Pattern.compile("^https?://([^/?#]*)");
 
     static SitePolicy of(HttpContext context, HttpSettings settings) {
-        List<String> hosts = new ArrayList<>(settings.allowedHosts());
-        hosts.add(context.host());
-        hosts.add(origin(context.url()).replaceAll("^.*//|:\\d+$", ""));
+        String urlHost = origin(context.url()).replaceAll("^.*//|:\\d+$", "");
         // Under a foreign host name a browser rejects the node's certificate and does not send the user's
         // credentials.
-        if (context.access().isEncrypted() || !context.access().schemes().isEmpty()) hosts.add(ANY_HOST);
+        boolean isSecured =
+                context.access().isEncrypted() || !context.access().schemes().isEmpty();
         return new SitePolicy(
-                hosts.stream().map(host -> host.toLowerCase(Locale.ROOT)).toList(), settings.allowedOrigins());
+                isSecured ? AllowedHosts.ANY : AllowedHosts.of(settings.allowedHosts(), context.host(), urlHost),
+                settings.allowedOrigins());
     }
 
     /** @throws HttpError when the request may come from a page of another site */
     void check(HttpRequest request, boolean isPage) {
-        checkHost(request.getUri());
+        Host host = request.getUri().getHost();
+        if (host.isNamedHost() && !hosts.allows(host.address()))
+            throw new HttpError(421, AllowedHosts.refusal(host.address()));
         if (isPage && request.method().isSafe()) return;
         Optional<String> page = HttpCall.header(request, "Origin").or(() -> HttpCall.header(request, "Referer"));
         if (page.map(SitePolicy::origin).filter(origins::contains).isPresent()) return;
@@ -48,18 +46,6 @@ record SitePolicy(List<String> hosts, List<String> origins) {
                 .map(site -> site.equals("same-origin") || site.equals("none"))
                 .orElseGet(() -> page.isEmpty() || isAt(page.get(), request.getUri()));
         if (!isOwn) throw foreign();
-    }
-
-    /** Prevents DNS rebinding, which makes a browser treat another site and the node as the same origin. */
-    private void checkHost(Uri uri) {
-        String name = uri.getHost().address().toLowerCase(Locale.ROOT);
-        if (!uri.getHost().isNamedHost() || !name.contains(".")) return;
-        for (String host : hosts)
-            if (host.equals(ANY_HOST) || host.equals(name) || (host.startsWith(".") && name.endsWith(host))) return;
-        throw new HttpError(
-                421,
-                "this node is not known as " + name
-                        + "; use its address, or add the name to akkord.http.allowed-hosts");
     }
 
     static boolean isPreflight(HttpRequest request) {

@@ -12,21 +12,21 @@ public final class Amqp091 {
 
     private final AmqpSettings settings;
     private final MemoryBudget memory;
-    private final SecurityProtocol security;
-    private final Handshake.Logins logins;
+    private final NodeServices services;
     private final String version;
 
     /** @param version of the node */
     public Amqp091(NodeServices services, DoorPort port, String version) {
         settings = AmqpSettings.from(port.config().getConfig("akkord.amqp"));
         memory = port.memory();
-        security = port.security().protocol();
-        logins = services::logIn;
+        this.services = services;
         this.version = version;
     }
 
     /** The handler expects the protocol header first. */
     public ChannelHandler handler(DoorConnection connection) {
+        SecurityProtocol security = connection.security().protocol();
+        Handshake.Logins logins = request -> services.logIn(connection.security(), request);
         return new AmqpConnection(
                 connection,
                 settings,

@@ -28,7 +28,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +90,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
         heartbeats = new Heartbeats(connection, output);
         window = new PublishWindow(budget, settings.inFlightBytesMax());
         memory = budget.open(Pool.DOOR_CONNECTIONS);
-        peer = connection.address().getHostAddress() + ":" + ((InetSocketAddress) socket.remoteAddress()).getPort();
+        peer = connection.address().getHostAddress() + ":" + connection.remote().getPort();
     }
 
     @Override

@@ -19,9 +19,6 @@ public final class Amqp10 {
     final String version;
     final String containerId = "akkord-" + UUID.randomUUID();
 
-    /** Whether the port needs a password or a token. */
-    final boolean needsSecret;
-
     /** The virtual host, user and container id of each connection that has asked to be its container's only one. */
     final Set<List<String>> soleContainers = ConcurrentHashMap.newKeySet();
 
@@ -31,7 +28,6 @@ public final class Amqp10 {
         this.settings = Amqp10Settings.from(port.config().getConfig("akkord.amqp-1-0"));
         this.memory = port.memory();
         this.version = version;
-        this.needsSecret = port.security().protocol().hasSasl();
     }
 
     /** The handler of a connection. It reads the protocol header first. */

@@ -100,7 +100,7 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
     }
 
     private void onLoggedIn(Login login) {
-        open = new OpenConnection(node, login, String.valueOf(channel.remoteAddress()), this, memory, this::write);
+        open = new OpenConnection(node, login, String.valueOf(connection.remote()), this, memory, this::write);
         open.opened().thenAccept(clientTimeoutMillis -> {
             connection.loggedIn();
             idle.start(this, clientTimeoutMillis, () -> write(Codec.buffer(Frame.EMPTY.bytes())));

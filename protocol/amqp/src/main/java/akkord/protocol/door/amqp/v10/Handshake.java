@@ -87,7 +87,7 @@ final class Handshake {
             write(bytes(SASL_HEADER));
             write(new SaslMechanisms().setSaslServerMechanisms(mechanisms().toArray(Symbol[]::new)));
             phase = Phase.SASL_INIT;
-        } else if (header != AMQP_HEADER || node.needsSecret) refuse(SASL_HEADER);
+        } else if (header != AMQP_HEADER || connection.security().protocol().hasSasl()) refuse(SASL_HEADER);
         else
             logIn(Credentials.NONE, failure -> {
                 if (failure == null) complete();
@@ -96,7 +96,7 @@ final class Handshake {
     }
 
     private List<Symbol> mechanisms() {
-        if (node.needsSecret) return List.of(PLAIN);
+        if (connection.security().protocol().hasSasl()) return List.of(PLAIN);
         return connection.tls().isPresent() ? List.of(EXTERNAL, PLAIN, ANONYMOUS) : List.of(PLAIN, ANONYMOUS);
     }
 
@@ -130,7 +130,7 @@ final class Handshake {
 
     private void logIn(Credentials credentials, Consumer<@Nullable Throwable> onChecked) {
         LoginRequest request = new LoginRequest(connection.address(), connection.tls(), credentials, "");
-        loop.pauseUntil(loop.then(node.services.logIn(request), (client, failure) -> {
+        loop.pauseUntil(loop.then(node.services.logIn(connection.security(), request), (client, failure) -> {
             if (failure == null) login = client.login();
             if (loop.isOpen()) onChecked.accept(failure);
         }));

@@ -312,7 +312,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         LoginRequest request = new LoginRequest(
                 connection.address(), connection.tls(), Admission.credentials(connect.secret()), clientId);
         broker.services()
-                .logIn(request)
+                .logIn(connection.security(), request)
                 .whenComplete((client, failure) -> execute(() -> {
                     if (failure == null) awaitState(connect, client.login());
                     else end(Admission.refusalOfLogin(connect, failure));

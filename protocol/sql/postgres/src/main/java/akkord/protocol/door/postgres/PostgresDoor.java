@@ -1,22 +1,15 @@
 package akkord.protocol.door.postgres;
 
-import akkord.protocol.metrics.Reporter;
 import akkord.protocol.net.DoorListener;
 import akkord.protocol.net.DoorPort;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.NodeServices;
 import com.typesafe.config.Config;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
 
 /** PostgreSQL's protocol on the SQL port. */
-public final class PostgresDoor implements Door {
+public final class PostgresDoor {
 
-    private final DoorListener listener;
-
-    private PostgresDoor(DoorListener listener) {
-        this.listener = listener;
-    }
+    private PostgresDoor() {}
 
     /** @param version of the node */
     public static Door prepare(NodeServices services, DoorPort port, String version) {
@@ -28,28 +21,9 @@ public final class PostgresDoor implements Door {
                 Math.toIntExact(own.getBytes("message-size-max")),
                 own.getBytes("session-size-max"),
                 version);
-        return new PostgresDoor(new DoorListener(
+        DoorListener listener = new DoorListener(
                 port,
-                connection -> connection.channel().pipeline().addLast(new PostgresConnection(connection, context))));
-    }
-
-    @Override
-    public CompletionStage<Open> open() {
-        return listener.bindWithStartTls().thenApply(bound -> new Open() {
-            @Override
-            public CompletionStage<?> unbind() {
-                return listener.unbind();
-            }
-
-            @Override
-            public CompletionStage<?> drain() {
-                return listener.drain();
-            }
-
-            @Override
-            public List<Reporter> metrics() {
-                return List.of(listener.metrics());
-            }
-        });
+                connection -> connection.channel().pipeline().addLast(new PostgresConnection(connection, context)));
+        return Door.of(listener::bindWithStartTls, listener::unbind, listener::drain, listener.metrics());
     }
 }

@@ -124,7 +124,7 @@ final class Startup {
     }
 
     private CompletionStage<?> authenticate() {
-        ListenerSecurity listener = context.services().security().listener();
+        ListenerSecurity listener = connection.security();
         if (!listener.protocol().hasSasl()) return logIn(Credentials.NONE);
         if (listener.authenticator().mechanisms().contains(Mechanism.SCRAM_SHA_256)) {
             out.authentication(Authentication.SASL, SCRAM + "\0\0");
@@ -139,7 +139,8 @@ final class Startup {
     private CompletionStage<?> beginScram(Request initial) {
         if (!initial.string().equals(SCRAM))
             throw violation("the client has chosen a SASL mechanism that was not offered");
-        ScramLogin scram = context.services().logins().scram(loginRequest(Credentials.NONE), user());
+        ScramLogin scram =
+                context.services().logins(connection.security()).scram(loginRequest(Credentials.NONE), user());
         nextStep = last -> step(scram, last.rest());
         return step(scram, Objects.requireNonNullElse(initial.value(), new byte[0]));
     }
@@ -153,7 +154,7 @@ final class Startup {
     }
 
     private CompletionStage<?> logIn(Credentials credentials) {
-        return whenChecked(context.services().logIn(loginRequest(credentials)), this::begin);
+        return whenChecked(context.services().logIn(connection.security(), loginRequest(credentials)), this::begin);
     }
 
     private <T> CompletionStage<?> whenChecked(CompletionStage<T> check, java.util.function.Consumer<T> next) {
