@@ -56,6 +56,7 @@ public final class FanOut implements AutoCloseable {
 
     private volatile boolean isClosed;
     private volatile List<TopicFollower> followers = List.of();
+    private volatile TopicFollower.Listener observer = (partition, records, nextOffset) -> {};
 
     FanOut(SharedReader reader, ReaderContext context, Dispatcher dispatcher) {
         this.reader = reader;
@@ -141,6 +142,11 @@ public final class FanOut implements AutoCloseable {
     /** Lets returning subscribers skip the parts of the log that cannot match. Call it before {@link #setTopics}. */
     public void useIndex(NameIndex index) {
         run(rules -> rules.useIndex(index));
+    }
+
+    /** The listener gets each new record before the subscribers do. Call it before {@link #setTopics}. */
+    public void observe(TopicFollower.Listener listener) {
+        observer = listener;
     }
 
     /** The heap of the index, which the door counts. */
@@ -251,11 +257,13 @@ public final class FanOut implements AutoCloseable {
 
         @Override
         public void opened(TopicIdPartition partition, long offset) {
+            observer.opened(partition, offset);
             run(rules -> rules.addPartition(topic, partition, floors.getOrDefault(partition, 0L), offset));
         }
 
         @Override
         public void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset) {
+            observer.read(partition, records, nextOffset);
             for (List<LogRecord> slice : Lists.partition(records, RECORDS_PER_LOCK)) {
                 long next = slice.get(slice.size() - 1).offset() + 1;
                 run(rules -> rules.append(partition, slice, next));
@@ -266,6 +274,7 @@ public final class FanOut implements AutoCloseable {
 
         @Override
         public void deleted(TopicId id) {
+            observer.deleted(id);
             if (!isClosed) run(rules -> rules.removeTopic(id));
         }
     }

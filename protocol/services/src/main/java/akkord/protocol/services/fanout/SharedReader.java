@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The node's one reader for subscribers. It reads a topic only while something listens to it. Any thread. */
@@ -99,9 +100,16 @@ public final class SharedReader {
         return new FanOut(this, context, new Dispatcher(syntax, naming, ordering, held));
     }
 
-    /** Reads a topic from its beginning, for a door that keeps its state in a compacted topic. Checks no rights. */
-    public TopicFollower replay(String topic, TopicFollower.Listener listener) {
-        TopicFollower follower = new TopicFollower(context, topic, TopicFollower.Start.BEGINNING);
+    /** Reads partitions from their beginning, for a door that keeps its state in a compacted topic. Checks no rights. */
+    public TopicFollower replay(String topic, IntPredicate partitions, TopicFollower.Listener listener) {
+        TopicFollower follower = new TopicFollower(context, topic, TopicFollower.Start.BEGINNING, partitions);
+        follower.add(listener);
+        return follower;
+    }
+
+    /** As {@link #replay}, but leaves out the records that exist already. */
+    public TopicFollower tail(String topic, IntPredicate partitions, TopicFollower.Listener listener) {
+        TopicFollower follower = new TopicFollower(context, topic, TopicFollower.Start.END_WITH_EXACT_SYNC, partitions);
         follower.add(listener);
         return follower;
     }
@@ -109,7 +117,7 @@ public final class SharedReader {
     TopicFollower listen(String topic, TopicFollower.Listener listener) {
         synchronized (followers) {
             TopicFollower follower = followers.computeIfAbsent(
-                    topic, first -> new TopicFollower(context, topic, TopicFollower.Start.END));
+                    topic, first -> new TopicFollower(context, topic, TopicFollower.Start.END, all -> true));
             follower.add(listener);
             return follower;
         }

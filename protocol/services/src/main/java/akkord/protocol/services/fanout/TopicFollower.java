@@ -23,13 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the committed records of all partitions of a topic with the node's own rights, across leader changes. The topic need not
+ * Reads the committed records of a topic's partitions with the node's own rights, across leader changes. The topic need not
  * exist; it may gain partitions, and be deleted and created again. Any thread.
  */
 public final class TopicFollower implements AutoCloseable {
@@ -38,18 +39,20 @@ public final class TopicFollower implements AutoCloseable {
     public interface Listener {
 
         /** Precedes the partition's records, which begin at {@code offset}. */
-        void opened(TopicIdPartition partition, long offset);
+        default void opened(TopicIdPartition partition, long offset) {}
 
         /** The records' keys and values are views of the fetch's buffer: copy those that are kept. */
         void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset);
 
-        void deleted(TopicId topic);
+        default void deleted(TopicId topic) {}
     }
 
     /** Where the partitions begin that exist when the follower starts. Later ones are read from their beginning. */
     enum Start {
         BEGINNING,
-        END
+        END,
+        /** As {@link #END}, for a reader whose {@link #sync} must miss no record. */
+        END_WITH_EXACT_SYNC
     }
 
     private record Barrier(Map<Integer, Long> ends, CompletableFuture<Void> passed) {}
@@ -59,6 +62,7 @@ public final class TopicFollower implements AutoCloseable {
     private final ReaderContext context;
     private final String name;
     private final Start start;
+    private final IntPredicate isFollowed;
     private final List<Listener> listeners = new ArrayList<>();
     private final Map<Integer, Long> offsets = new HashMap<>();
     private final List<Barrier> barriers = new ArrayList<>();
@@ -78,7 +82,8 @@ public final class TopicFollower implements AutoCloseable {
     private boolean hasLoggedFailure;
     private boolean isClosed;
 
-    TopicFollower(ReaderContext context, String name, Start start) {
+    TopicFollower(ReaderContext context, String name, Start start, IntPredicate isFollowed) {
+        this.isFollowed = isFollowed;
         this.context = context;
         this.name = name;
         this.start = start;
@@ -93,7 +98,7 @@ public final class TopicFollower implements AutoCloseable {
         if (checks != null) return;
         checks = context.atEachCheck(this::check);
         topic = context.metadata().image().topics().get(name);
-        if (topic != null && start == Start.END)
+        if (topic != null && start != Start.BEGINNING)
             partitionsFromEnd = topic.partitions().size();
         restart();
     }
@@ -138,7 +143,7 @@ public final class TopicFollower implements AutoCloseable {
         List<TopicPartition> all = partitions();
         // A new leader's high watermark may be below acknowledged records, which a copy of the whole topic must not
         // lack.
-        var ends = start == Start.BEGINNING
+        var ends = start != Start.END
                 ? context.topics().exactBounds(all)
                 : context.topics().bounds(all);
         ends.whenComplete((bounds, failure) -> {
@@ -167,7 +172,7 @@ public final class TopicFollower implements AutoCloseable {
             for (TopicPartition partition : asked) {
                 Bounds known = bounds.get(partition);
                 if (known != null) ends.put(partition.partition(), known.end());
-                else if (start == Start.BEGINNING || !offsets.containsKey(partition.partition())) return false;
+                else if (start != Start.END || !offsets.containsKey(partition.partition())) return false;
             }
         }
         barriers.add(new Barrier(ends, round));
@@ -213,8 +218,9 @@ public final class TopicFollower implements AutoCloseable {
         stopFetch();
         TopicImage known = topic;
         if (isClosed || known == null) return;
-        for (int number = partitionsFromEnd; number < partitionCount(known); number++) open(known, number, 0);
-        if (offsets.size() < partitionCount(known)) locate(known);
+        for (int number = partitionsFromEnd; number < partitionCount(known); number++)
+            if (isFollowed.test(number)) open(known, number, 0);
+        if (offsets.size() < partitions().size()) locate(known);
         if (offsets.isEmpty() || fetch != null) return;
         FetchRequest.Builder request =
                 FetchRequest.newBuilder().setMaxBytes(context.settings().fetchBytes());
@@ -325,6 +331,7 @@ public final class TopicFollower implements AutoCloseable {
 
     private synchronized List<TopicPartition> partitions() {
         return IntStream.range(0, partitionCount(topic))
+                .filter(isFollowed)
                 .mapToObj(number -> new TopicPartition(name, number))
                 .toList();
     }

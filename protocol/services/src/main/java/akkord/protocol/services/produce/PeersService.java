@@ -13,6 +13,7 @@ import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.AppendResult.Appended;
 import akkord.protocol.partition.AppendResult.NotAppended;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.common.InFlightBytes;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -3,6 +3,7 @@ package akkord.protocol.services.produce;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.common.InFlightBytes;
 import com.google.protobuf.MessageLite;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -5,6 +5,7 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Producer;
+import akkord.protocol.services.common.InFlightBytes;
 import com.google.protobuf.MessageLite;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

@@ -94,7 +94,7 @@ public final class RetainedStore implements TopicFollower.Listener {
 
     void start(SharedReader reader, RetainedFeed ownFeed) {
         feed = ownFeed;
-        follower = reader.replay(MqttTopics.RETAINED, this);
+        follower = reader.replay(MqttTopics.RETAINED, all -> true, this);
     }
 
     void close() {

@@ -121,7 +121,7 @@ public final class StateStore {
     }
 
     void start(SharedReader reader, Observer observer) {
-        follower = reader.replay(MqttTopics.STATE, new Applier(observer));
+        follower = reader.replay(MqttTopics.STATE, all -> true, new Applier(observer));
     }
 
     CompletionStage<Void> load() {

@@ -1,4 +1,4 @@
-package akkord.protocol.services.produce;
+package akkord.protocol.services.common;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Limits the request bytes that the door holds between arrival and response. Requests over the limit wait in a queue;
  * one request is always admitted, however large. Thread-safe.
  */
-final class InFlightBytes {
+public final class InFlightBytes {
 
     private final long bytesMax;
     private final int waitingMax;
@@ -24,12 +24,12 @@ final class InFlightBytes {
     private record Waiting(int bytes, CompletableFuture<Void> turn) {}
 
     /** @param waitingMax how many may wait in line; one more is refused */
-    InFlightBytes(long bytesMax, int waitingMax) {
+    public InFlightBytes(long bytesMax, int waitingMax) {
         this(bytesMax, waitingMax, held -> {});
     }
 
     /** @param onHeld gets the bytes held after each change, for requests that the port does not count in the memory budget */
-    InFlightBytes(long bytesMax, int waitingMax, LongConsumer onHeld) {
+    public InFlightBytes(long bytesMax, int waitingMax, LongConsumer onHeld) {
         this.onHeld = onHeld;
         this.bytesMax = bytesMax;
         this.waitingMax = waitingMax;
@@ -39,7 +39,7 @@ final class InFlightBytes {
      * Completes when the bytes are reserved; release them with {@link #giveBack}. Fails with {@link RefusedException}
      * if the queue is full.
      */
-    CompletionStage<Void> take(int bytes) {
+    public CompletionStage<Void> take(int bytes) {
         synchronized (this) {
             if (line.isEmpty() && fits(bytes)) {
                 held += bytes;
@@ -57,7 +57,7 @@ final class InFlightBytes {
         }
     }
 
-    void giveBack(long bytes) {
+    public void giveBack(long bytes) {
         Deque<Waiting> next = new ArrayDeque<>();
         synchronized (this) {
             held -= bytes;
@@ -72,7 +72,7 @@ final class InFlightBytes {
     }
 
     /** For one stream. */
-    Share share() {
+    public Share share() {
         return new Share();
     }
 
@@ -80,13 +80,13 @@ final class InFlightBytes {
      * One stream's share: at most half of what the others leave, but always one request, however large. A stream with a
      * slow partition thus leaves room for the others. Only one {@code take} may be pending at a time.
      */
-    final class Share {
+    public final class Share {
 
         private long mine;
         private @Nullable Waiting next;
 
         /** As {@link InFlightBytes#take}. */
-        CompletionStage<Void> take(int bytes) {
+        public CompletionStage<Void> take(int bytes) {
             synchronized (InFlightBytes.this) {
                 if (!isWithinHalf(bytes)) {
                     next = new Waiting(bytes, new CompletableFuture<>());
@@ -99,7 +99,7 @@ final class InFlightBytes {
             });
         }
 
-        void giveBack(long bytes) {
+        public void giveBack(long bytes) {
             drop(bytes);
             InFlightBytes.this.giveBack(bytes);
             Waiting now;
@@ -126,7 +126,7 @@ final class InFlightBytes {
     }
 
     /** Bytes held now. */
-    synchronized long held() {
+    public synchronized long held() {
         return held;
     }
 

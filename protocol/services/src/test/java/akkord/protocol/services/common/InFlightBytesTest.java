@@ -1,4 +1,4 @@
-package akkord.protocol.services.produce;
+package akkord.protocol.services.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
