@@ -119,6 +119,17 @@ public final class BatchReader {
         return parser.headers(permit.headersMax());
     }
 
+    /** Reads the whole record, instead of its parts. A header's name that is not UTF-8 gets replacement characters. */
+    public LogRecord record() throws DamagedBatchException, BatchTooLargeException {
+        LogRecord record = new LogRecord(offset(), timestampMillis(), key(), value(), headers());
+        if (!record.headers().isEmpty())
+            record.headers()
+                    .replaceAll(header -> header.name().isValidUtf8()
+                            ? header
+                            : new RecordHeader(ByteString.copyFromUtf8(header.nameText()), header.value()));
+        return record;
+    }
+
     /** A part of the current record that can be kept: it is copied if it would keep a much larger decompressed batch in memory. */
     public ByteString detached(ByteString part) {
         return part.size() < decompressedBytes / 2 ? ByteString.copyFrom(part.asReadOnlyByteBuffer()) : part;

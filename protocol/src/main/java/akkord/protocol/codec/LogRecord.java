@@ -58,6 +58,20 @@ public record LogRecord(
         return new LogRecord(offset, timestampMillis, key, value, all);
     }
 
+    public LogRecord withoutHeader(ByteString name) {
+        for (RecordHeader header : headers)
+            if (header.name().equals(name))
+                return new LogRecord(
+                        offset,
+                        timestampMillis,
+                        key,
+                        value,
+                        headers.stream()
+                                .filter(other -> !other.name().equals(name))
+                                .toList());
+        return this;
+    }
+
     /** The bytes of key, value and headers. */
     public long contentBytes() {
         long bytes = (long) keyOrEmpty().size() + valueOrEmpty().size();
@@ -69,6 +83,17 @@ public record LogRecord(
     /** The most bytes that the record takes in an uncompressed batch. */
     public long storedBytes() {
         return PlainBatchBuilder.sizeInBytesMax(key, value, headers);
+    }
+
+    public static long storedBytes(List<LogRecord> records) {
+        long bytes = 0;
+        for (LogRecord record : records) bytes += record.storedBytes();
+        return bytes;
+    }
+
+    /** The heap while the record is being written, when it is also a part of a batch. */
+    public long writingBytes() {
+        return heapBytes() + storedBytes();
     }
 
     /** An estimate of the record's heap, for the memory budget. */

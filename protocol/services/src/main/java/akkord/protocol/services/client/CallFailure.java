@@ -72,6 +72,11 @@ public final class CallFailure extends RuntimeException {
         return is(ErrorCode.MESSAGE_TOO_LARGE) || is(ErrorCode.RECORD_LIST_TOO_LARGE);
     }
 
+    /** Whether a write was refused for the size or content of a record. It has then stored nothing. */
+    public boolean refusesRecord() {
+        return isTooLarge() || code == Status.Code.INVALID_ARGUMENT;
+    }
+
     /** Whether the same call may succeed in a moment. */
     public boolean isRetriable() {
         return switch (code) {

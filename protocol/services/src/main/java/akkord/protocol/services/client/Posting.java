@@ -16,12 +16,8 @@ final class Posting {
     private final List<ProduceRequest> requests;
     private final int[] requestOf;
 
-    /**
-     * A record without a partition may go to any, so it keeps its order relative to all records that name one.
-     *
-     * @param template has the fields that all requests share
-     */
-    Posting(ProduceRequest template, List<PostedRecord> records) {
+    /** A record without a partition may go to any, so it keeps its order relative to all records that name one. */
+    Posting(String topic, List<PostedRecord> records) {
         List<ProduceRequest.Builder> all = new ArrayList<>();
         Map<OptionalInt, Integer> open = new HashMap<>();
         requestOf = new int[records.size()];
@@ -30,7 +26,7 @@ final class Posting {
             if (i > 0 && records.get(i - 1).partition().isPresent() != partition.isPresent()) open = new HashMap<>();
             requestOf[i] = open.computeIfAbsent(partition, first -> all.size());
             if (requestOf[i] == all.size()) {
-                all.add(template.toBuilder());
+                all.add(ProduceRequest.newBuilder().setTopic(topic));
                 partition.ifPresent(all.get(requestOf[i])::setPartition);
             }
             all.get(requestOf[i]).addRecords(RecordProtos.proto(records.get(i).record()));

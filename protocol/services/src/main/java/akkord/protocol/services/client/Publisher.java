@@ -2,7 +2,6 @@ package akkord.protocol.services.client;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
@@ -43,10 +42,9 @@ public final class Publisher implements AutoCloseable {
      * @return fails if no record was acknowledged; {@link CallFailure#of(Throwable)} gives the reason
      */
     public CompletionStage<Receipt> publish(String topic, List<PostedRecord> records) {
-        // A record is held as its values and as part of a batch.
+
         long bytes = records.stream()
-                .mapToLong(
-                        posted -> posted.record().heapBytes() + posted.record().storedBytes())
+                .mapToLong(posted -> posted.record().writingBytes())
                 .sum();
         MemoryAccount account = memory.open(Pool.IN_FLIGHT);
         boolean fits = account.reserve(bytes).isDone();
@@ -57,22 +55,9 @@ public final class Publisher implements AutoCloseable {
 
     /** As {@link #publish}, for a door that reserved the records' memory before it decoded them. */
     public CompletionStage<Receipt> publishReserved(String topic, List<PostedRecord> records) {
-        return post(ProduceRequest.newBuilder().setTopic(topic).build(), records);
-    }
 
-    /** As {@link #publishReserved}, but a missing topic is never created. */
-    public CompletionStage<Receipt> publishReservedToExisting(String topic, List<PostedRecord> records) {
-        return post(
-                ProduceRequest.newBuilder()
-                        .setTopic(topic)
-                        .setExistingTopic(true)
-                        .build(),
-                records);
-    }
-
-    private CompletionStage<Receipt> post(ProduceRequest template, List<PostedRecord> records) {
         try {
-            return producers.counted(elements(records), () -> write(new Posting(template, records)));
+            return producers.counted(elements(records), () -> write(new Posting(topic, records)));
         } catch (RuntimeException refused) {
             return failedFuture(refused);
         }

@@ -17,7 +17,7 @@ public final class RecordProtos {
     public static LogRecord record(NewRecord sent) {
         return new LogRecord(
                 LogRecord.UNSET,
-                sent.hasTimestampMs() ? sent.getTimestampMs() : LogRecord.UNSET,
+                sent.hasTimestampMs() ? Math.max(LogRecord.UNSET + 1, sent.getTimestampMs()) : LogRecord.UNSET,
                 sent.hasKey() ? sent.getKey() : null,
                 sent.hasValue() ? sent.getValue() : null,
                 headers(sent.getHeadersList()));

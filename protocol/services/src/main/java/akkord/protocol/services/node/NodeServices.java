@@ -20,8 +20,8 @@ import akkord.protocol.services.access.Logins;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.Clients;
+import akkord.protocol.services.client.OwnWrites;
 import akkord.protocol.services.client.Routing;
-import akkord.protocol.services.client.SequencedWrites;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.fanout.SharedReader;
 import akkord.protocol.services.produce.Routers;
@@ -59,7 +59,7 @@ public final class NodeServices {
     private final HealthService health;
     private final List<WebSocketEndpoint> webSockets = new CopyOnWriteArrayList<>();
     private final Supplier<SharedReader> sharedReader;
-    private final SequencedWrites sequencedWrites;
+    private final OwnWrites ownWrites;
     private volatile Mqtt mqtt = refusing(
             Mqtt.class, "MQTT is off on this node: start it with --mqtt-port 1883, or call a node that serves MQTT");
 
@@ -69,10 +69,10 @@ public final class NodeServices {
             List<ServiceModule> modules,
             GuardContext guards,
             Clients clients,
-            SequencedWrites sequencedWrites) {
+            OwnWrites ownWrites) {
         this.system = system;
         this.clients = clients;
-        this.sequencedWrites = sequencedWrites;
+        this.ownWrites = ownWrites;
         security = context.security();
         metadata = context.metadata();
         List<Service<?>> all = new ArrayList<>();
@@ -131,8 +131,8 @@ public final class NodeServices {
     }
 
     /** Checks no rights. */
-    public SequencedWrites sequencedWrites() {
-        return sequencedWrites;
+    public OwnWrites ownWrites() {
+        return ownWrites;
     }
 
     /** The MQTT door gives its implementation of the service. Calls reach it behind their rows of {@link MethodRights}. */

@@ -42,6 +42,13 @@ record ProduceAnswer(
         return response.build();
     }
 
+    /** Returns the first offset of a request to one partition, or throws its refusal. */
+    long firstOffset() {
+        AppendResult result = result(request.getPartition());
+        if (result instanceof NotAppended not) throw new RefusedException(not.why());
+        return ((Appended) result).baseOffset();
+    }
+
     private RecordPosition position(int i, Map<Integer, Long> next) {
         int partition = plan.partitionOf()[i];
         RecordPosition.Builder position = RecordPosition.newBuilder().setPartition(partition);

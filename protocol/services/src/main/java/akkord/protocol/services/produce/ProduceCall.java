@@ -22,6 +22,7 @@ import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.services.client.OwnWrites;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.services.common.RecordProtos;
@@ -37,6 +38,7 @@ import com.google.common.collect.Lists;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +50,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one request's records: sorted by partition, a message to each partition, one answer for all. */
-public final class ProduceCall {
+public final class ProduceCall implements OwnWrites {
 
     private static final int TIMEOUT_MILLIS_DEFAULT = 30_000;
 
@@ -95,26 +97,43 @@ public final class ProduceCall {
         return start(request, begin(), this::appendSingle).thenCompose(answer -> answer);
     }
 
-    /** As {@link #produce}, but always numbered, so that the request is also retried if this node loses the leadership. */
-    public CompletionStage<ProduceResponse> produceNumbered(ProduceRequest request) {
-        return start(request, begin(), this::appendShared).thenCompose(answer -> answer);
+    @Override
+    public CompletionStage<Long> append(TopicPartition partition, List<LogRecord> records) {
+        return append(partition, records, Duration.ofMillis(TIMEOUT_MILLIS_DEFAULT));
     }
 
-    CompletionStage<Long> newProducerId() {
+    public CompletionStage<Long> append(TopicPartition partition, List<LogRecord> records, Duration timeout) {
+        return appendOwn(partition, records, (int) timeout.toMillis(), this::appendShared);
+    }
+
+    @Override
+    public CompletionStage<Long> append(TopicPartition partition, LogRecord record, long producerId, int sequence) {
+        return appendOwn(partition, List.of(record), TIMEOUT_MILLIS_DEFAULT, (to, batch, deadlineMillis, attempt) -> {
+            RecordBatch.setProducer(batch, batch.position(), producerId, (short) 0, sequence);
+            return new RetriedAppends(transactions.retryAfter()).append(to, deadlineMillis, attempt);
+        });
+    }
+
+    @Override
+    public CompletionStage<Long> newProducerId() {
         return ids.next();
     }
 
-    /** Writes a request of one batch under the caller's producer id and sequence number. */
-    CompletionStage<ProduceResponse> produce(ProduceRequest request, long producerId, int sequence) {
-        Appender sequenced = (to, batch, deadlineMillis, attempt) -> {
-            RecordBatch.setProducer(batch, batch.position(), producerId, (short) 0, sequence);
-            return new RetriedAppends(transactions.retryAfter()).append(to, deadlineMillis, attempt);
-        };
-        return start(request, begin(), sequenced).thenCompose(answer -> answer);
+    /** The stage may complete on a partition's thread. */
+    private CompletionStage<Long> appendOwn(
+            TopicPartition to, List<LogRecord> records, int timeoutMillis, Numbering numbering) {
+        ProduceRequest terms = ProduceRequest.newBuilder()
+                .setTopic(to.topic())
+                .setPartition(to.partition())
+                .setExistingTopic(true)
+                .setTimeoutMs(timeoutMillis)
+                .build();
+        return start(terms, records, begin(), numbering)
+                .thenCompose(sent -> sent.thenApply(ProduceAnswer::firstOffset));
     }
 
     /** How a call writes a request with acks=all outside of transactions. See {@link StreamProducer#append}. */
-    private interface Appender {
+    private interface Numbering {
         CompletableFuture<AppendResult> append(
                 TopicPartition to,
                 ByteBuffer batches,
@@ -137,11 +156,11 @@ public final class ProduceCall {
             long deadlineMillis,
             Supplier<CompletableFuture<AppendResult>> attempt) {
         return shared.get()
-                .thenCompose(producer -> appender(producer).append(to, batches, deadlineMillis, attempt))
+                .thenCompose(producer -> numbering(producer).append(to, batches, deadlineMillis, attempt))
                 .toCompletableFuture();
     }
 
-    private static Appender appender(@Nullable StreamProducer producer) {
+    private static Numbering numbering(@Nullable StreamProducer producer) {
         return producer == null ? (to, batches, deadlineMillis, attempt) -> attempt.get() : producer::append;
     }
 
@@ -175,7 +194,7 @@ public final class ProduceCall {
         return FeatureLevel.allKnow(metadata.image().nodes().values(), Feature.TRANSACTIONS);
     }
 
-    ToIntFunction<LogRecord> router(TopicImage topic) {
+    public ToIntFunction<LogRecord> router(TopicImage topic) {
         return routers.of(topic);
     }
 
@@ -186,16 +205,24 @@ public final class ProduceCall {
      */
     CompletionStage<CompletionStage<ProduceResponse>> start(
             ProduceRequest request, WritingCall call, @Nullable StreamProducer producer) {
-        return start(request, call, appender(producer));
+        return start(request, call, numbering(producer));
     }
 
     private CompletionStage<CompletionStage<ProduceResponse>> start(
-            ProduceRequest request, WritingCall call, Appender appender) {
+            ProduceRequest request, WritingCall call, Numbering numbering) {
+        return start(request, Lists.transform(request.getRecordsList(), RecordProtos::record), call, numbering)
+                .thenApply(sent -> sent.thenApplyAsync(ProduceAnswer::response, answering));
+    }
+
+    /** @param request its own records are ignored */
+    private CompletionStage<CompletionStage<ProduceAnswer>> start(
+            ProduceRequest request, List<LogRecord> records, WritingCall call, Numbering numbering) {
         try {
+            if (records.isEmpty()) throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request has no records");
             Acks acks = check(request);
             return topic(request)
-                    .thenCompose(topic -> validated(topic, request))
-                    .thenApply(topic -> append(topic, request, acks, call, appender));
+                    .thenCompose(topic -> validated(topic, records))
+                    .thenApply(topic -> append(topic, request, records, acks, call, numbering));
         } catch (RefusedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -213,17 +240,15 @@ public final class ProduceCall {
     }
 
     /** Refuses the whole request before any record has a sequence number. A stream starts its next request only afterwards. */
-    private CompletionStage<TopicImage> validated(TopicImage topic, ProduceRequest request) {
+    private CompletionStage<TopicImage> validated(TopicImage topic, List<LogRecord> records) {
         SchemaValidation validation = SchemaValidation.of(topic.config());
         if (validation == null) return CompletableFuture.completedFuture(topic);
         return new SchemaEnforcer(payloads.get())
-                .require(topic.name(), validation, Lists.transform(request.getRecordsList(), RecordProtos::record))
+                .require(topic.name(), validation, records)
                 .thenApplyAsync(valid -> topic, answering);
     }
 
     private static Acks check(ProduceRequest request) {
-        if (request.getRecordsCount() == 0)
-            throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request has no records");
         Acks acks = acks(request.getAcks(), request.getAcksValue());
         if (request.hasTransaction() && acks != Acks.ALL)
             throw new RefusedException(
@@ -247,12 +272,17 @@ public final class ProduceCall {
         return requested == 0 ? TIMEOUT_MILLIS_DEFAULT : Integer.toUnsignedLong(requested);
     }
 
-    private CompletionStage<ProduceResponse> append(
-            TopicImage topic, ProduceRequest request, Acks acks, WritingCall call, Appender appender) {
+    private CompletionStage<ProduceAnswer> append(
+            TopicImage topic,
+            ProduceRequest request,
+            List<LogRecord> records,
+            Acks acks,
+            WritingCall call,
+            Numbering numbering) {
         TransactionPosition position =
                 request.hasTransaction() ? call.positions().next(request.getTransaction()) : null;
         ToIntFunction<LogRecord> router = position == null ? routers.of(topic) : routers.of(topic, position);
-        ProducePlan plan = ProducePlan.of(request, router, configs.of(topic), System.currentTimeMillis());
+        ProducePlan plan = ProducePlan.of(request, records, router, configs.of(topic), System.currentTimeMillis());
         TransactionPosition behind = position == null ? null : position.number(topic, plan.batches());
         if (behind != null) call.positions().written(behind);
         long timeoutMillis = timeoutMillis(request.getTimeoutMs());
@@ -268,18 +298,18 @@ public final class ProduceCall {
                     .setTimeoutMs(request.getTimeoutMs())
                     .setTransactionalId(request.getTransaction().getTransactionalId())
                     .build();
-            Supplier<ProduceRequest> asRecords = position == null ? () -> plan.partOf(request, number) : null;
+            Supplier<ProduceRequest> asRecords = position == null ? () -> plan.partOf(request, records, number) : null;
             Supplier<CompletableFuture<AppendResult>> write =
                     () -> attempt(head, batches, request.getOnlyHere(), asRecords, deadlineMillis);
             CompletableFuture<AppendResult> result;
             if (acks != Acks.ALL || request.getOnlyHere()) result = write.get();
             else if (position != null) result = call.appends().append(partition, deadlineMillis, write);
-            else result = appender.append(partition, batches, deadlineMillis, write);
+            else result = numbering.append(partition, batches, deadlineMillis, write);
             results.put(number, result);
         });
         return CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
                 .orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApplyAsync(all -> new ProduceAnswer(request, plan, acks, results, behind).response(), answering);
+                .thenApply(all -> new ProduceAnswer(request, plan, acks, results, behind));
     }
 
     /** Sends batches once, to their partition on this node or to its leader. See {@link ForwardedBatches} for the parameters. */

@@ -1,26 +1,21 @@
 package akkord.protocol.services.produce;
 
+import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.codec.LogRecord;
-import akkord.protocol.codec.PlainBatchBuilder;
-import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.Compression;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.services.common.RecordProtos;
-import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One request's records, sorted by partition and made into batches.
@@ -31,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteBuffer> batches) {
 
-    /** The most bytes that a batch's buffer starts with. */
+    /** The bytes that the buffer of a batch of unknown size starts with. */
     private static final int FIRST_BATCH_BYTES_MAX = 64 << 10;
 
     /**
@@ -39,18 +34,24 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
      * @throws RefusedException a record is too large for the topic
      */
     static ProducePlan of(
-            ProduceRequest request, ToIntFunction<LogRecord> router, TopicSettings settings, long nowMillis) {
-        int[] partitionOf = new int[request.getRecordsCount()];
+            ProduceRequest request,
+            List<LogRecord> records,
+            ToIntFunction<LogRecord> router,
+            TopicSettings settings,
+            long nowMillis) {
+        int[] partitionOf = new int[records.size()];
         long[] timestamps = new long[partitionOf.length];
         BatchCompression codec = codec(request.getCompression(), request.getCompressionValue(), settings);
+        long capacity = request.hasPartition()
+                ? RecordBatch.HEADER_BYTES + LogRecord.storedBytes(records)
+                : FIRST_BATCH_BYTES_MAX;
         Map<Integer, Batches> byPartition = new LinkedHashMap<>();
         for (int i = 0; i < partitionOf.length; i++) {
-            NewRecord record = request.getRecords(i);
-            partitionOf[i] =
-                    request.hasPartition() ? request.getPartition() : router.applyAsInt(RecordProtos.record(record));
-            timestamps[i] = record.hasTimestampMs() ? record.getTimestampMs() : nowMillis;
+            LogRecord record = records.get(i);
+            partitionOf[i] = request.hasPartition() ? request.getPartition() : router.applyAsInt(record);
+            timestamps[i] = record.timestampMillis() == LogRecord.UNSET ? nowMillis : record.timestampMillis();
             byPartition
-                    .computeIfAbsent(partitionOf[i], number -> new Batches(codec, settings.maxMessageBytes()))
+                    .computeIfAbsent(partitionOf[i], number -> new Batches(codec, settings.maxMessageBytes(), capacity))
                     .add(timestamps[i], record, i);
         }
         Map<Integer, ByteBuffer> built = new LinkedHashMap<>();
@@ -59,7 +60,7 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
     }
 
     /** The part of {@code request} for one partition, with the timestamps of this plan, as a request to its leader. */
-    ProduceRequest partOf(ProduceRequest request, int partition) {
+    ProduceRequest partOf(ProduceRequest request, List<LogRecord> records, int partition) {
         ProduceRequest.Builder part = ProduceRequest.newBuilder()
                 .setTopic(request.getTopic())
                 .setPartition(partition)
@@ -69,7 +70,7 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
                 .setOnlyHere(true);
         for (int i = 0; i < partitionOf.length; i++)
             if (partitionOf[i] == partition)
-                part.addRecords(request.getRecords(i).toBuilder().setTimestampMs(timestampMillis[i]));
+                part.addRecords(RecordProtos.proto(records.get(i).at(LogRecord.UNSET, timestampMillis[i])));
         return part.build();
     }
 
@@ -103,23 +104,20 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
         private final List<ByteBuffer> full = new ArrayList<>();
         private BatchBuilder open;
 
-        Batches(BatchCompression codec, int bytesMax) {
+        Batches(BatchCompression codec, int bytesMax, long capacity) {
             this.codec = codec;
             this.bytesMax = bytesMax;
-            this.open = new BatchBuilder(codec, Math.min(bytesMax, FIRST_BATCH_BYTES_MAX));
+            this.open = new BatchBuilder(codec, (int) Math.min(bytesMax, capacity));
         }
 
-        void add(long timestampMillis, NewRecord record, int place) {
-            @Nullable ByteString key = record.hasKey() ? record.getKey() : null;
-            @Nullable ByteString value = record.hasValue() ? record.getValue() : null;
-            List<RecordHeader> headers = headers(record);
-            long size = PlainBatchBuilder.sizeInBytesMax(key, value, headers);
+        void add(long timestampMillis, LogRecord record, int place) {
+            long size = record.storedBytes();
             if (open.records() > 0 && open.sizeInBytes() + size > bytesMax) {
                 full.add(open.build());
                 open = new BatchBuilder(codec, Math.min(bytesMax, FIRST_BATCH_BYTES_MAX));
             }
             if (open.sizeInBytes() + size > bytesMax) throw tooLarge(place, open.sizeInBytes() + size);
-            open.add(timestampMillis, key, value, headers);
+            open.add(timestampMillis, record.key(), record.value(), record.headers());
         }
 
         ByteBuffer build() {
@@ -137,14 +135,6 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
                     ErrorCode.MESSAGE_TOO_LARGE,
                     "record " + place + " of the request makes a batch of " + size + " bytes, the topic takes at most "
                             + bytesMax + " (max.message.bytes)");
-        }
-
-        private static List<RecordHeader> headers(NewRecord record) {
-            if (record.getHeadersCount() == 0) return List.of();
-            List<RecordHeader> headers = new ArrayList<>(record.getHeadersCount());
-            for (Header header : record.getHeadersList())
-                headers.add(new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null));
-            return headers;
         }
     }
 }

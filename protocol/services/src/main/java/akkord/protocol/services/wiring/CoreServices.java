@@ -60,7 +60,6 @@ import akkord.protocol.services.produce.BatchesService;
 import akkord.protocol.services.produce.PeersService;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProducerService;
-import akkord.protocol.services.produce.SequencedProduce;
 import akkord.protocol.services.query.QueryContext;
 import akkord.protocol.services.query.QueryService;
 import akkord.protocol.services.query.QuerySettings;
@@ -108,7 +107,7 @@ public final class CoreServices implements ServiceModule {
         List<ServiceModule> all =
                 Stream.concat(Stream.of(this, queues), Stream.of(others)).toList();
         Clients clients = new Clients(system, queues::queues, queues);
-        return new NodeServices(system, context, all, parts.guards, clients, new SequencedProduce(parts.produce));
+        return new NodeServices(system, context, all, parts.guards, clients, parts.produce);
     }
 
     @Override

@@ -98,7 +98,7 @@ public final class Broker {
         serial = MoreExecutors.newSequentialExecutor(system.executionContext());
         topics = new MqttTopics(node, metadata, settings, services.durableSettings(), new TopicConfigs(live));
         writers = new Writers(
-                node,
+                services.ownWrites(),
                 metadata,
                 settings,
                 system.executionContext(),
@@ -111,7 +111,7 @@ public final class Broker {
                 settings.retainedBytesMax(), () -> store.nodes().size());
         log = new MessageLog(
                 writers,
-                services.sequencedWrites(),
+                services.ownWrites(),
                 metadata,
                 new TopicConfigs(live),
                 state,
@@ -313,7 +313,6 @@ public final class Broker {
         retained.limit().expireReservations(SteadyTime.millis());
         if (++sweeps % SWEEPS_PER_CLEANUP == 0) {
             retained.removeExpired();
-            writers.forgetDeletedTopics();
             readRoutedTopics();
         }
         long sessionBytes = state.sessions().bytes();

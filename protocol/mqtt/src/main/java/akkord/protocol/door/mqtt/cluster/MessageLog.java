@@ -16,8 +16,8 @@ import akkord.protocol.grpc.v1.MqttSlot;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.OwnWrites;
 import akkord.protocol.services.client.Routing;
-import akkord.protocol.services.client.SequencedWrites;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import akkord.protocol.time.SteadyTime;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class MessageLog {
 
     private final Writers writers;
-    private final SequencedWrites sequenced;
+    private final OwnWrites sequenced;
     private final MetadataCache metadata;
     private final TopicConfigs configs;
     private final StateStore state;
@@ -43,7 +43,7 @@ public final class MessageLog {
 
     MessageLog(
             Writers writers,
-            SequencedWrites sequenced,
+            OwnWrites sequenced,
             MetadataCache metadata,
             TopicConfigs configs,
             StateStore state,
@@ -138,8 +138,8 @@ public final class MessageLog {
     public void appendOnce(
             Message message, MqttSlot slot, List<Predecessor> predecessors, Lane lane, Consumer<Outcome> done) {
         writers.lease().await().whenComplete((held, failure) -> {
-            if (failure != null) done.accept(PartitionWriter.STATE_UNREADABLE);
-            else if (!lane.mayWrite.getAsBoolean()) done.accept(PartitionWriter.TAKEN_OVER);
+            if (failure != null) done.accept(Writers.STATE_UNREADABLE);
+            else if (!lane.mayWrite.getAsBoolean()) done.accept(Writers.TAKEN_OVER);
             else appendOnce(message, slot, predecessors, done);
         });
     }
@@ -157,9 +157,7 @@ public final class MessageLog {
                         slot.getProducerId(),
                         slot.getSequence())
                 .whenComplete((offset, failure) -> done.accept(
-                        failure == null
-                                ? new Outcome.Written(offset)
-                                : PartitionWriter.outcome(CallFailure.of(failure))));
+                        failure == null ? new Outcome.Written(offset) : Writers.outcome(CallFailure.of(failure))));
     }
 
     /** @param generation at least that of the will's connection, and below that of the next one */

@@ -1,35 +1,56 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import akkord.protocol.codec.LogRecord;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.metadata.MetadataCache;
-import akkord.protocol.services.client.Client;
+import akkord.protocol.services.client.Appender;
+import akkord.protocol.services.client.Appender.Write;
+import akkord.protocol.services.client.CallFailure;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The node's {@link PartitionWriter} for each partition. Any thread. */
+/** Passes MQTT's records to the {@link Appender}, while the node has its lease and their connection is not taken over. Any thread. */
 final class Writers {
 
-    private final Client node;
+    static final Outcome.Unknown TAKEN_OVER =
+            new Outcome.Unknown("this connection was taken over, or an earlier write of it has failed");
+    static final Outcome.Unknown STATE_UNREADABLE =
+            new Outcome.Unknown("this node cannot read " + MqttTopics.STATE + " now");
+
     private final MetadataCache metadata;
     private final MqttSettings settings;
-    private final Executor executor;
     private final StateLease lease;
-    private final Map<TopicPartition, PartitionWriter> byPartition = new ConcurrentHashMap<>();
+    private final Executor executor;
+    private final Appender<Lane> appender;
 
-    Writers(Client node, MetadataCache metadata, MqttSettings settings, Executor executor, StateLease lease) {
+    Writers(Appender.Store store, MetadataCache metadata, MqttSettings settings, Executor executor, StateLease lease) {
         this.lease = lease;
-        this.node = node;
         this.metadata = metadata;
         this.settings = settings;
         this.executor = executor;
+        // After a failure the partition has been unavailable for as long as a write may take.
+        appender = new Appender<>(
+                store, this::admit, settings.batchBytesMax(), Appender.AfterFailure.FAIL_WAITING, executor);
+    }
+
+    static Outcome outcome(CallFailure failure) {
+        if (!failure.refusesRecord()) return new Outcome.Unknown(failure.getMessage());
+        ReasonCode code = failure.is(ErrorCode.INVALID_RECORD)
+                ? ReasonCode.PAYLOAD_FORMAT_INVALID
+                : ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+        return new Outcome.Refused(
+                new Reason(failure.isTooLarge() ? ReasonCode.QUOTA_EXCEEDED : code, failure.getMessage()));
     }
 
     static Outcome missing(String topic) {
@@ -41,19 +62,13 @@ final class Writers {
     /** Never creates a topic: one that is made on first use would have the wrong settings. */
     void write(TopicPartition partition, List<LogRecord> records, Lane lane, Consumer<Outcome> done) {
         String topic = partition.topic();
-        if (metadata.image().topics().containsKey(topic))
-            byPartition
-                    .computeIfAbsent(
-                            partition,
-                            first -> new PartitionWriter(
-                                    node,
-                                    partition,
-                                    settings.batchBytesMax(),
-                                    executor,
-                                    topic.equals(MqttTopics.STATE)
-                                            ? () -> CompletableFuture.completedFuture(null)
-                                            : lease::await))
-                    .write(records, lane, done);
+        if (lane.isBroken) done.accept(new Outcome.Unknown("an earlier write of this connection has failed"));
+        else if (metadata.image().topics().containsKey(topic))
+            appender.append(partition, lane, records, (offset, failure) -> {
+                Outcome outcome = failure == null ? new Outcome.Written(offset) : outcome(CallFailure.of(failure));
+                if (outcome instanceof Outcome.Unknown) lane.isBroken = true;
+                done.accept(outcome);
+            });
         else if (List.of(MqttTopics.STATE, MqttTopics.RETAINED, settings.defaultTopic())
                 .contains(topic)) {
             lane.isBroken = true;
@@ -65,9 +80,24 @@ final class Writers {
         return lease;
     }
 
-    void forgetDeletedTopics() {
-        byPartition
-                .keySet()
-                .removeIf(partition -> metadata.image().partition(partition).isEmpty());
+    private CompletionStage<List<Write<Lane>>> admit(TopicPartition partition, List<Write<Lane>> batch) {
+        CompletableFuture<Void> held = partition.topic().equals(MqttTopics.STATE)
+                ? completedFuture(null)
+                : lease.await().toCompletableFuture();
+        return held.handleAsync(
+                (renewed, failure) -> {
+                    if (failure != null) throw unavailable(STATE_UNREADABLE);
+                    List<Write<Lane>> admitted = new ArrayList<>(batch.size());
+                    for (Write<Lane> write : batch) {
+                        if (!write.sender().isBroken && write.sender().mayWrite.getAsBoolean()) admitted.add(write);
+                        else write.fail(unavailable(TAKEN_OVER));
+                    }
+                    return admitted;
+                },
+                held.isDone() ? Runnable::run : executor);
+    }
+
+    private static RefusedException unavailable(Outcome.Unknown outcome) {
+        return new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, outcome.why());
     }
 }

@@ -14,6 +14,7 @@ import akkord.protocol.partition.LogFolders;
 import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.client.Client;
+import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.queue.durable.CommitWork;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public record ExchangeContext(
         Supplier<CombinedQueues> queues,
         Function<CommitWork, CompletionStage<Void>> commit,
         Supplier<Client> ownClient,
+        ProduceCall produce,
         GuardContext guards,
         LogFolders folders,
         DurableSettings durable) {

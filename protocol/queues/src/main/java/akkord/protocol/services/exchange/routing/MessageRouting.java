@@ -3,13 +3,17 @@ package akkord.protocol.services.exchange.routing;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.exchange.TopologyRules;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.MessageHeaders;
@@ -18,6 +22,7 @@ import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.QueueOptions.Overflow;
 import akkord.protocol.queue.field.MessageFields;
+import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Routed;
@@ -53,6 +58,8 @@ final class MessageRouting {
     /** STOMP's subscribers of these exchanges read the plain topic of the same name. */
     private static final Set<String> WITH_TOPIC = Set.of(Exchange.AMQ_TOPIC, Exchange.AMQ_DIRECT);
 
+    private static final long TOPIC_BATCH_BYTES_MAX = 128 << 10;
+
     final LongAdder published = new LongAdder();
     final LongAdder unroutable = new LongAdder();
 
@@ -64,13 +71,18 @@ final class MessageRouting {
     private final ExchangeContext context;
     private final TopologyCopy topology;
     private final CombinedQueues queues;
-    private final TopicWriter topics;
+    private final Appender<String> topics;
 
     MessageRouting(ExchangeContext context, TopologyCopy topology, CombinedQueues queues) {
         this.context = context;
         this.topology = topology;
         this.queues = queues;
-        this.topics = new TopicWriter(context);
+        this.topics = new Appender<>(
+                context.produce(),
+                (to, batch) -> completedFuture(batch),
+                TOPIC_BATCH_BYTES_MAX,
+                Appender.AfterFailure.TRY_WAITING,
+                context.executor());
     }
 
     /** @throws RefusedException if a client cannot publish to the exchange */
@@ -199,7 +211,7 @@ final class MessageRouting {
 
     private CompletionStage<Void> append(String host, Destination to, QueueMessage message) {
         String name = to.endpoint().name();
-        if (to.endpoint().kind() == Endpoint.Kind.TOPIC) return topics.append(name, OptionalInt.empty(), message);
+        if (to.endpoint().kind() == Endpoint.Kind.TOPIC) return appendToTopic(name, OptionalInt.empty(), message);
         if (QueueName.hasHost(name)) return failedFuture(TopologyRules.missing(host, to.endpoint()));
         String queue = HostQueues.clusterName(host, name);
         return to.instance() == null
@@ -235,11 +247,31 @@ final class MessageRouting {
                 ? OptionalInt.empty()
                 : OptionalInt.of(context.nodeId() % topic.partitions().size());
         Destination to = new Destination(Endpoint.topic(topic.name()), null);
-        return outcome(forwarded.write(message.copyId(), to, () -> topics.append(topic.name(), partition, message)))
+        return outcome(forwarded.write(message.copyId(), to, () -> appendToTopic(topic.name(), partition, message)))
                 .thenApply(stored -> Routed.UNROUTABLE)
                 .exceptionallyCompose(failure -> CallFailure.of(failure).isTooLarge()
                         ? completedFuture(Routed.UNROUTABLE)
                         : failedFuture(failure));
+    }
+
+    /** @param partition if empty, the topic's routing rule or the routing key decides */
+    private CompletionStage<Void> appendToTopic(String name, OptionalInt partition, QueueMessage message) {
+        LogRecord record = message.record();
+        // The write itself reports a missing topic.
+        int chosen = partition.orElseGet(() -> context.metadata()
+                .image()
+                .topic(name)
+                .map(topic -> context.produce().router(topic).applyAsInt(record))
+                .orElse(0));
+        MemoryAccount memory = context.memory().open(Pool.IN_FLIGHT);
+        if (!memory.tryReserve(record.writingBytes())) return failedFuture(MemoryAccount.refusal());
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        topics.append(new TopicPartition(name, chosen), name, List.of(record), (offset, failure) -> {
+            memory.close();
+            if (failure == null) done.complete(null);
+            else done.completeExceptionally(failure);
+        });
+        return done;
     }
 
     /** A destination that has been deleted is no failure. */

@@ -23,7 +23,6 @@ import akkord.protocol.services.queue.DeadLetter;
 import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
-import io.grpc.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -172,10 +171,5 @@ public final class NodeExchanges implements ExchangeAccess {
     private void afterRenewal(boolean forwards) {
         connections.closeUnless(this::hasHost);
         forwarders.follow(topology.read(Router::linksFromTopics), forwards && !isStopping);
-    }
-
-    /** Whether the message's size or content was refused. Any other failure, even an unexpected one, is no reason to give it up. */
-    static boolean refusesMessage(CallFailure why) {
-        return why.isTooLarge() || why.code() == Status.Code.INVALID_ARGUMENT;
     }
 }

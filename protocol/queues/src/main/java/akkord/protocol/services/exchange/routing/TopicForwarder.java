@@ -140,7 +140,7 @@ final class TopicForwarder {
 
     /** Gives a copy up only for its size or content. */
     private CompletionStage<Routed> skipIfRefused(LogRecord record, CallFailure why) {
-        if (!NodeExchanges.refusesMessage(why)) return failedFuture(why);
+        if (!why.refusesRecord()) return failedFuture(why);
         broker.routing.dropped.increment();
         LOG.warn(
                 "a destination of exchange {} refuses the record at offset {} of topic {}, and gets no copy: {}",

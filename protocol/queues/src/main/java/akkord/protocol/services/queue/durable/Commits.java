@@ -162,7 +162,7 @@ final class Commits {
         int from = 0;
         long bytes = 0;
         for (int index = 0; index < messages.size(); index++) {
-            long more = QueueWriter.RECORD_BYTES + messages.get(index).sizeInBytes();
+            long more = messages.get(index).record().storedBytes();
             if (index > from && bytes + more > context.settings().batchBytes()) {
                 batches.add(messages.subList(from, index));
                 from = index;

@@ -1,20 +1,18 @@
 package akkord.protocol.services.queue.durable;
 
-import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.FetchRequest;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.Header;
-import akkord.protocol.grpc.v1.Latest;
-import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.common.RecordPage;
 import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueMessage;
 import com.google.common.cache.Cache;
@@ -33,14 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageReader {
 
-    /** The objects of a record or header. */
-    private static final int ELEMENT_BYTES = 150;
+    /** The objects of a page, which may have no record. */
+    private static final int PAGE_BYTES = 150;
 
     /** Messages so many offsets apart are worth reading together. */
     private static final int NEAR = 64;
-
-    private static final Start LATEST =
-            Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
 
     private final DurableContext context;
     private final Cache<TopicId, Page> pages;
@@ -66,19 +61,19 @@ final class MessageReader {
     }
 
     /** All records from {@code from} to {@code end}, exclusive. Another leader may have other records there. */
-    private record Page(int leaderEpoch, long from, long end, List<FetchedRecord> records, long bytes) {
+    private record Page(int leaderEpoch, long from, long end, List<LogRecord> records, long bytes) {
 
         boolean covers(long offset) {
             return offset >= from && offset < end;
         }
 
         @Nullable
-        FetchedRecord find(long offset) {
+        LogRecord find(long offset) {
             int low = 0;
             int high = records.size() - 1;
             while (low <= high) {
                 int middle = (low + high) >>> 1;
-                long found = records.get(middle).getOffset();
+                long found = records.get(middle).offset();
                 if (found == offset) return records.get(middle);
                 if (found < offset) low = middle + 1;
                 else high = middle - 1;
@@ -98,7 +93,7 @@ final class MessageReader {
 
     /** The offset after the last committed message. */
     CompletionStage<Long> end(StoredQueue queue) {
-        return fetch(queue, request(queue, LATEST, 1).setUntilEnd(true))
+        return fetch(queue, request(queue, TopicCalls.LATEST, 1).setUntilEnd(true))
                 .thenApply(read -> checked(queue, read).getNextOffset());
     }
 
@@ -127,8 +122,8 @@ final class MessageReader {
         return page(queue, wanted, before.covered).thenCompose(page -> {
             int covered = before.covered;
             for (; covered < wanted.size() && page.covers(wanted.get(covered).first()); covered++) {
-                FetchedRecord record = page.find(wanted.get(covered).first());
-                if (record != null) before.messages.put(record.getOffset(), delivery(record, wanted.get(covered)));
+                LogRecord record = page.find(wanted.get(covered).first());
+                if (record != null) before.messages.put(record.offset(), delivery(record, wanted.get(covered)));
             }
             Read read = new Read(covered, before.messages, before.bytes + page.bytes);
             boolean isDone =
@@ -153,7 +148,7 @@ final class MessageReader {
         boolean isSequential = (last != null && isNear(last.end - 1, offset))
                 || (index + 1 < wanted.size()
                         && isNear(offset, wanted.get(index + 1).first()));
-        Start start = Start.newBuilder().setOffset(offset).build();
+        Start start = TopicCalls.at(offset);
         // the keeper grants only committed messages, so the read need not look up aborted transactions
         FetchRequest.Builder request = request(
                         queue, start, isSequential ? context.settings().batchBytes() : 1)
@@ -162,7 +157,9 @@ final class MessageReader {
             if (read.getError().getReason().equals(ErrorCode.OFFSET_OUT_OF_RANGE.name()))
                 return deletedPage(queue, offset);
             if (checked(queue, read).getNextOffset() <= offset) throw notYet(queue, offset);
-            Page page = new Page(leaderEpoch, offset, read.getNextOffset(), read.getRecordsList(), bytes(read));
+            RecordPage decoded = RecordPage.of(read, offset);
+            Page page = new Page(
+                    leaderEpoch, offset, decoded.nextOffset(), decoded.records(), PAGE_BYTES + decoded.heapBytes());
             if (page.bytes <= context.settings().cacheBytes() / 4) pages.put(queue.id(), page);
             return CompletableFuture.completedFuture(page);
         });
@@ -170,11 +167,12 @@ final class MessageReader {
 
     /** An empty page up to the log's start, if the offset is below it. */
     private CompletionStage<Page> deletedPage(StoredQueue queue, long offset) {
-        return fetch(queue, request(queue, LATEST, 1).setUntilEnd(true)).thenApply(read -> {
-            long logStart = checked(queue, read).getLogStartOffset();
-            if (offset >= logStart) throw notYet(queue, offset);
-            return new Page(-1, offset, logStart, List.of(), 0);
-        });
+        return fetch(queue, request(queue, TopicCalls.LATEST, 1).setUntilEnd(true))
+                .thenApply(read -> {
+                    long logStart = checked(queue, read).getLogStartOffset();
+                    if (offset >= logStart) throw notYet(queue, offset);
+                    return new Page(-1, offset, logStart, List.of(), 0);
+                });
     }
 
     private CompletionStage<PartitionRecords> fetch(StoredQueue queue, FetchRequest.Builder request) {
@@ -188,11 +186,11 @@ final class MessageReader {
                 });
     }
 
+    /** A read of one byte gets one decoded record, instead of that record's whole batch. */
     private static FetchRequest.Builder request(StoredQueue queue, Start start, int bytesMax) {
-        return FetchRequest.newBuilder()
-                .setMaxBytes(bytesMax)
-                .addPartitions(
-                        PartitionFetch.newBuilder().setTopic(queue.topic()).setStart(start));
+        FetchRequest.Builder request =
+                bytesMax == 1 ? FetchRequest.newBuilder().setMaxBytes(1) : RecordPage.request(bytesMax);
+        return request.addPartitions(TopicCalls.from(queue.partition(), start));
     }
 
     /** Every error counts as transient, because another leader may not have it. */
@@ -214,23 +212,12 @@ final class MessageReader {
         return later > offset && later - offset <= NEAR;
     }
 
-    private static long bytes(PartitionRecords read) {
-        long bytes = ELEMENT_BYTES;
-        for (FetchedRecord record : read.getRecordsList())
-            bytes += record.getSerializedSize() + ELEMENT_BYTES * (1L + record.getHeadersCount());
-        return bytes;
-    }
-
-    private static QueueDelivery delivery(FetchedRecord record, Offer offer) {
-        List<RecordHeader> headers = new ArrayList<>(record.getHeadersCount());
-        for (Header header : record.getHeadersList())
-            if (!header.getNameBytes().equals(StoredQueue.COPY_HEADER))
-                headers.add(new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null));
+    private static QueueDelivery delivery(LogRecord record, Offer offer) {
         return new QueueDelivery(
-                record.getOffset(),
-                record.getTimestampMs(),
+                record.offset(),
+                record.timestampMillis(),
                 offer.redelivered(),
                 offer.failures(),
-                new QueueMessage(record.hasKey() ? record.getKey() : null, record.getValue(), headers));
+                QueueMessage.of(record.withoutHeader(StoredQueue.COPY_HEADER)));
     }
 }

@@ -122,7 +122,7 @@ public final class QueueServices implements QueueModule {
                 context.queues(),
                 parts.creation,
                 parts.fetch.forMembers(),
-                parts.produce::produceNumbered,
+                parts.produce,
                 parts.collected.get().ownClient().service(Transactions.class),
                 NodeMemory.of(system),
                 BackupHolds.of(system),
@@ -154,6 +154,7 @@ public final class QueueServices implements QueueModule {
                 () -> temporary.get().open(),
                 work -> durable.get().commit(work),
                 () -> parts.collected.get().ownClient(),
+                parts.produce,
                 parts.guards,
                 context.folders(),
                 settings()));

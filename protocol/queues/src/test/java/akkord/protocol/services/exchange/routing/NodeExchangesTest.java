@@ -19,7 +19,7 @@ class NodeExchangesTest {
         "UNKNOWN_SERVER_ERROR, false"
     })
     void aForwardedMessageIsGivenUpOnlyForItsSizeOrContent(ErrorCode code, boolean isGivenUp) {
-        assertThat(NodeExchanges.refusesMessage(CallFailure.of(new RefusedException(code, "refused"))))
+        assertThat(CallFailure.of(new RefusedException(code, "refused")).refusesRecord())
                 .isEqualTo(isGivenUp);
     }
 }

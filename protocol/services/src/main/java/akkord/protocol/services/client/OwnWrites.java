@@ -5,15 +5,16 @@ import akkord.protocol.domain.TopicPartition;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Idempotent writes whose producer id and sequence number the caller keeps, so that another node can repeat a write without making a
- * duplicate. A partition remembers a producer for {@code producer.id.expiration.ms}. Checks no rights. Any thread.
+ * The node's own writes to topics that exist. They wait for all in-sync replicas, and are stored once across leader changes. Checks
+ * schemas, but no rights. Any thread.
  */
-public interface SequencedWrites {
+public interface OwnWrites extends Appender.Store {
 
     CompletionStage<Long> newProducerId();
 
     /**
-     * Appends the record with {@code acks=all}, unless the partition has these numbers already, and retries across leader changes.
+     * Appends the record under numbers that the caller keeps, so that another node can repeat the write without making a duplicate.
+     * A partition remembers a producer for {@code producer.id.expiration.ms}.
      *
      * @param sequence 0 for the producer's first record in the partition; use the next only when this one is written
      * @return the offset, or -1 if the record was written long before and its offset is unknown

@@ -1,0 +1,125 @@
+package akkord.protocol.services.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.producer.WriteLine;
+import akkord.protocol.services.common.GrpcStatuses;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the records of all connections of a node. Each partition has one batch under way, which keeps the order; the writes that
+ * arrive meanwhile share the next one. A refused record fails only its own write. The callers check rights, and bound and count
+ * what waits. This is the shell around one {@link WriteLine} for each busy partition. Any thread.
+ *
+ * @param <S> what the gate needs to know about a write's sender
+ */
+public final class Appender<S> {
+
+    /** Stores one batch, and returns its first offset, or -1 if that is unknown. */
+    public interface Store {
+        CompletionStage<Long> append(TopicPartition partition, List<LogRecord> records);
+    }
+
+    /** Returns the writes of a batch that may be stored now, after it has failed the others. If it fails itself, so does the batch. */
+    public interface Gate<S> {
+        CompletionStage<List<Write<S>>> admit(TopicPartition partition, List<Write<S>> batch);
+    }
+
+    /** Gets the offset of a write's last record, or -1 if that is unknown. It runs before the partition's next batch begins. */
+    public interface Callback {
+        void completed(long offset, @Nullable Throwable failure);
+    }
+
+    /** What happens to the writes behind a batch that has failed for another reason than its records. */
+    public enum AfterFailure {
+        TRY_WAITING,
+        FAIL_WAITING
+    }
+
+    public record Write<S>(S sender, List<LogRecord> records, Callback callback) {
+
+        public void fail(Throwable why) {
+            callback.completed(-1, why);
+        }
+    }
+
+    private final Store store;
+    private final Gate<S> gate;
+    private final long batchBytesMax;
+    private final AfterFailure afterFailure;
+    private final Executor executor;
+
+    /** A line is used only inside the map's compute methods, which lock it. */
+    private final Map<TopicPartition, WriteLine<Write<S>>> lines = new ConcurrentHashMap<>();
+
+    public Appender(Store store, Gate<S> gate, long batchBytesMax, AfterFailure afterFailure, Executor executor) {
+        this.store = store;
+        this.gate = gate;
+        this.batchBytesMax = batchBytesMax;
+        this.afterFailure = afterFailure;
+        this.executor = executor;
+    }
+
+    /** Queues records, which stay together in one batch. */
+    public void append(TopicPartition partition, S sender, List<LogRecord> records, Callback callback) {
+        long bytes = LogRecord.storedBytes(records);
+        lines.compute(partition, (same, busy) -> {
+            WriteLine<Write<S>> line = busy == null ? new WriteLine<>(batchBytesMax) : busy;
+            line.add(new Write<>(sender, records, callback), bytes);
+            // On another thread, so that the caller's next writes can join the batch.
+            if (busy == null) executor.execute(() -> writeNext(partition));
+            return line;
+        });
+    }
+
+    private void writeNext(TopicPartition partition) {
+        List<Write<S>> batch = new ArrayList<>();
+        lines.compute(partition, (same, line) -> batch.addAll(line.next()) ? line : null);
+        if (batch.isEmpty()) return;
+        completedFuture(batch).thenCompose(all -> gate.admit(partition, all)).whenComplete((admitted, failure) -> {
+            if (failure == null) write(partition, admitted);
+            else executor.execute(() -> finish(partition, batch, -1, failure));
+        });
+    }
+
+    private void write(TopicPartition partition, List<Write<S>> batch) {
+        List<LogRecord> records = new ArrayList<>(batch.size());
+        for (Write<S> write : batch) records.addAll(write.records);
+        completedFuture(-1L)
+                .thenCompose(unknown -> batch.isEmpty() ? completedFuture(unknown) : store.append(partition, records))
+                .whenCompleteAsync(
+                        (first, failure) -> finish(partition, batch, failure == null ? first : -1, failure), executor);
+    }
+
+    private void finish(TopicPartition partition, List<Write<S>> batch, long firstOffset, @Nullable Throwable failure) {
+        try {
+            long end = firstOffset;
+            for (Write<S> write : failure == null ? batch : failed(partition, batch, failure)) {
+                end += write.records.size();
+                write.callback.completed(
+                        firstOffset < 0 ? -1 : end - 1, failure == null ? null : GrpcStatuses.cause(failure));
+            }
+        } finally {
+            writeNext(partition);
+        }
+    }
+
+    private List<Write<S>> failed(TopicPartition partition, List<Write<S>> batch, Throwable failure) {
+        boolean refusesRecord = CallFailure.of(failure).refusesRecord();
+        if (!refusesRecord && afterFailure == AfterFailure.TRY_WAITING) return batch;
+        List<Write<S>> failed = new ArrayList<>();
+        lines.compute(partition, (same, line) -> {
+            failed.addAll(refusesRecord ? line.refused(batch) : line.abandon(batch));
+            return line;
+        });
+        return failed;
+    }
+}

@@ -1,0 +1,102 @@
+package akkord.protocol.services.common;
+
+import akkord.protocol.codec.BatchReader;
+import akkord.protocol.codec.DecodingPermit;
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.Compression;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import com.google.protobuf.ByteOutput;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Records that the node has read for itself. A leader sends uncompressed batches as they are stored, so they are decoded only here.
+ * It decodes compressed ones itself, because that may have to wait for memory.
+ *
+ * @param nextOffset where to continue; it does not pass a record that a producer has written so that it cannot be read
+ * @param heapBytes of the records
+ */
+public record RecordPage(List<LogRecord> records, long nextOffset, long heapBytes) {
+
+    /** A page is full at this heap, since the objects of small records take many times their size in a batch. */
+    private static final long HEAP_BYTES_MAX = 1 << 20;
+
+    /** Begins a fetch whose response is for {@link #of}. */
+    public static FetchRequest.Builder request(int bytesMax) {
+        return FetchRequest.newBuilder().setMaxBytes(bytesMax).addBatchCodecs(Compression.COMPRESSION_NONE);
+    }
+
+    /**
+     * Decodes one page of a response, from the fetch's offset or from the end of the page before.
+     *
+     * @throws RefusedException if the first record cannot be read
+     */
+    public static RecordPage of(PartitionRecords read, long fromOffset) {
+        if (read.hasBatches()) return decode(read.getBatches().getBytes(), fromOffset, read.getNextOffset());
+        List<LogRecord> records = RecordProtos.records(read);
+        return new RecordPage(
+                records,
+                read.getNextOffset(),
+                records.stream().mapToLong(LogRecord::heapBytes).sum());
+    }
+
+    private static RecordPage decode(ByteString batches, long from, long below) {
+        List<LogRecord> records = new ArrayList<>();
+        long heapBytes = 0;
+        long next = from;
+        try (DecodingPermit permit = DecodingPermit.open()) {
+            BatchReader reader = new BatchReader(BackingArray.of(batches), 0, BatchReader.Filter.NONE, permit);
+            while (next < below && heapBytes < HEAP_BYTES_MAX) {
+                if (!reader.next() || reader.offset() >= below) next = below;
+                else if (reader.offset() >= from) {
+                    LogRecord record = reader.record();
+                    records.add(record);
+                    heapBytes += record.heapBytes();
+                    next = record.offset() + 1;
+                }
+            }
+        } catch (IOException unreadable) {
+            if (records.isEmpty())
+                throw new RefusedException(
+                        ErrorCode.CORRUPT_MESSAGE,
+                        "the record at offset " + next + " cannot be read: " + unreadable.getMessage());
+        }
+        if (heapBytes < batches.size() / 2) records.replaceAll(LogRecord::detached);
+        return new RecordPage(records, next, heapBytes);
+    }
+
+    /** Gets at a ByteString's array, to spare a copy of the batches. */
+    private static final class BackingArray extends ByteOutput {
+        private ByteBuffer last = ByteBuffer.allocate(0);
+
+        static ByteBuffer of(ByteString bytes) throws IOException {
+            BackingArray found = new BackingArray();
+            UnsafeByteOperations.unsafeWriteTo(bytes, found);
+            return found.last.remaining() == bytes.size() ? found.last : ByteBuffer.wrap(bytes.toByteArray());
+        }
+
+        @Override
+        public void writeLazy(byte[] array, int offset, int length) {
+            last = ByteBuffer.wrap(array, offset, length);
+        }
+
+        @Override
+        public void writeLazy(ByteBuffer ignored) {}
+
+        @Override
+        public void write(byte ignored) {}
+
+        @Override
+        public void write(byte[] ignored, int offset, int length) {}
+
+        @Override
+        public void write(ByteBuffer ignored) {}
+    }
+}
