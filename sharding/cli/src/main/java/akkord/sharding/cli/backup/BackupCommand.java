@@ -3,21 +3,16 @@ package akkord.sharding.cli.backup;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.sharding.backup.Backup;
 import akkord.sharding.backup.BackupFolder;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord backup}. */
 @Command(
@@ -33,13 +28,7 @@ import picocli.CommandLine.Spec;
             "  akkord backup /backups/tuesday --since /backups/monday",
             "  akkord backup /backups/monday --verify"
         })
-public final class BackupCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+public final class BackupCommand extends NodeCommand {
 
     @Parameters(paramLabel = "FOLDER", description = "A new or an empty folder.")
     private Path folder = Path.of("");
@@ -63,15 +52,14 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         BackupFolder files = new BackupFolder(folder);
-        if (verify)
-            Invocation.out(spec).println("The backup is whole: " + BackupOutput.summary(files.verified(topics)) + ".");
-        else Invocation.out(spec).println("Backed up " + BackupOutput.summary(take(files)) + ".");
+        if (verify) out().println("The backup is whole: " + BackupOutput.summary(files.verified(topics)) + ".");
+        else out().println("Backed up " + BackupOutput.summary(take(files)) + ".");
         return 0;
     }
 
     private BackupContents take(BackupFolder files) throws IOException, InterruptedException {
         try (AkkordClient node = connection.open();
-                BackupOutput output = new BackupOutput(Invocation.err(spec))) {
+                BackupOutput output = new BackupOutput(err())) {
             return new Backup(files, since == null ? null : new BackupFolder(since), output)
                     .take(node, connection::open, topics);
         }

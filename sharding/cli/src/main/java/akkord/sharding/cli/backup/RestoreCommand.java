@@ -11,8 +11,7 @@ import akkord.sharding.backup.RestoreFromStore;
 import akkord.sharding.backup.SchemaRestore;
 import akkord.sharding.backup.SecurityBackup;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
@@ -26,14 +25,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord restore}. */
 @Command(
@@ -51,19 +46,13 @@ import picocli.CommandLine.Spec;
             "  akkord restore /backups/monday --topic orders --config retention.ms=-1",
             "  akkord restore --from-store --dry-run"
         })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends NodeCommand {
 
     enum SchemaChoice {
         ALL,
         TOPICS,
         NONE
     }
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "What `akkord backup` wrote.")
     private @Nullable Path folder;
@@ -120,18 +109,17 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Invocation.requireAtLeast(spec, "--replication-factor", replicationFactor, 1);
-        if (fromStore == (folder != null))
-            throw Invocation.misuse(spec, "Give either a backup's FOLDER or --from-store.");
+        requireAtLeast("--replication-factor", replicationFactor, 1);
+        if (fromStore == (folder != null)) throw misuse("Give either a backup's FOLDER or --from-store.");
         if (security && (fromStore || !topics.isEmpty()))
-            throw Invocation.misuse(spec, "--security needs a whole backup, without --topic or --from-store.");
+            throw misuse("--security needs a whole backup, without --topic or --from-store.");
         if (folder == null) return restoreFromStore();
-        if (!clusterId.isEmpty()) throw Invocation.misuse(spec, "--cluster-id needs --from-store.");
-        if (skipsVerification) throw Invocation.misuse(spec, "--no-verify needs --from-store.");
+        if (!clusterId.isEmpty()) throw misuse("--cluster-id needs --from-store.");
+        if (skipsVerification) throw misuse("--no-verify needs --from-store.");
         BackupFolder files = new BackupFolder(folder);
         BackupContents contents = asAsked(files.verified(topics));
         try (AkkordClient node = connection.open();
-                BackupOutput output = new BackupOutput(Invocation.err(spec))) {
+                BackupOutput output = new BackupOutput(err())) {
             Restore restore = new Restore(node, files, contents);
             SchemaRestore registry = new SchemaRestore(node, files, contents, subject -> isRestored(subject, contents));
             SecurityBackup users = security && contents.hasSecurity() ? new SecurityBackup(node, files) : null;
@@ -146,13 +134,12 @@ public final class RestoreCommand implements Callable<Integer> {
                 output.remark("the backup has " + BackupOutput.summary(contents.getSecurity())
                         + (security ? "" : ", which only --security restores"));
         }
-        Invocation.out(spec)
-                .println((dryRun ? "Would restore " : "Restored ")
-                        + BackupOutput.summary(
-                                schemas() == SchemaChoice.ALL
-                                        ? contents
-                                        : contents.toBuilder().clearSchemas().build())
-                        + ".");
+        out().println((dryRun ? "Would restore " : "Restored ")
+                + BackupOutput.summary(
+                        schemas() == SchemaChoice.ALL
+                                ? contents
+                                : contents.toBuilder().clearSchemas().build())
+                + ".");
         return 0;
     }
 
@@ -167,7 +154,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private int restoreFromStore() throws IOException, InterruptedException {
-        PrintWriter out = Invocation.out(spec);
+        PrintWriter out = out();
         try (AkkordClient node = connection.open()) {
             RestoreFromStore restore = new RestoreFromStore(node);
             List<StoredTopic> stored = restore.check(
@@ -181,7 +168,7 @@ public final class RestoreCommand implements Callable<Integer> {
             else {
                 if (schemas() != SchemaChoice.NONE) SchemaRestore.skipIds(node, System.currentTimeMillis());
                 List<RestoreFromStore.Result> results;
-                try (BackupOutput output = new BackupOutput(Invocation.err(spec))) {
+                try (BackupOutput output = new BackupOutput(err())) {
                     results = restore.run(stored, cut, !skipsVerification, output);
                 }
                 printRestored(results, out);

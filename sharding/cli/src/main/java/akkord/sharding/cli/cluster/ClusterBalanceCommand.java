@@ -7,18 +7,12 @@ import akkord.protocol.grpc.v1.PauseBalanceRequest;
 import akkord.protocol.grpc.v1.ResumeBalanceRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.UnpinTopicRequest;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
-import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.client.AkkordClient;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster balance}. */
 @Command(
@@ -31,16 +25,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  akkord cluster balance --dry-run"
         })
-final class ClusterBalanceCommand implements Callable<Integer> {
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
-
+final class ClusterBalanceCommand extends ReportCommand {
     @ArgGroup
     private Action action = new Action();
 
@@ -66,7 +51,7 @@ final class ClusterBalanceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
-            BalancePrinter.print(ask(client), output, Invocation.out(spec));
+            BalancePrinter.print(ask(client), output, out());
         }
         return 0;
     }

@@ -4,21 +4,14 @@ import akkord.protocol.grpc.v1.CanStopRequest;
 import akkord.protocol.grpc.v1.CanStopResponse;
 import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.cli.output.MessageJson;
-import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster can-stop}. */
 @Command(
@@ -32,16 +25,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  akkord cluster can-stop 3 && akkord stop --data /var/lib/akkord"
         })
-final class ClusterCanStopCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
+final class ClusterCanStopCommand extends ReportCommand {
 
     @Option(
             names = "--ignore-low-replication",
@@ -63,8 +47,8 @@ final class ClusterCanStopCommand implements Callable<Integer> {
                             .setIgnoreLowReplication(ignoreLowReplication)
                             .build());
         }
-        PrintWriter out = Invocation.out(spec);
-        if (output == OutputFormat.JSON) out.println(MessageJson.of(answer));
+        PrintWriter out = out();
+        if (isJson()) out.println(MessageJson.of(answer));
         else print(answer, out);
         out.flush();
         if (answer.getCanStop()) return 0;

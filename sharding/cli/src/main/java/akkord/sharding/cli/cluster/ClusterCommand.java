@@ -1,9 +1,9 @@
 package akkord.sharding.cli.cluster;
 
+import akkord.sharding.cli.Invocation;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster}: names its subcommands. */
@@ -30,10 +30,8 @@ public final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-        CommandSpec self = spec;
-        if (self != null)
-            throw new ParameterException(
-                    self.commandLine(),
-                    "Say what to do with the cluster: describe, can-stop, balance, drain, folders, move-replica, watch, upgrade or remove-node.");
+        throw Invocation.misuse(
+                spec,
+                "Say what to do with the cluster: describe, can-stop, balance, drain, folders, move-replica, watch, upgrade or remove-node.");
     }
 }

@@ -4,45 +4,28 @@ import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeClusterResponse;
 import akkord.protocol.grpc.v1.NodeDescription;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.cli.output.MessageJson;
-import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster describe}. */
 @Command(
         name = "describe",
         description = "Show the nodes and what they carry.",
         footer = {"", "Example:", "  akkord cluster describe --server 10.0.0.7:8080"})
-final class ClusterDescribeCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
+final class ClusterDescribeCommand extends ReportCommand {
 
     @Override
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
             DescribeClusterResponse cluster =
                     client.call(ClusterMethods.DESCRIBE, DescribeClusterRequest.getDefaultInstance());
-            PrintWriter out = Invocation.out(spec);
-            if (output == OutputFormat.JSON) out.println(MessageJson.of(cluster));
+            PrintWriter out = out();
+            if (isJson()) out.println(MessageJson.of(cluster));
             else {
                 print(cluster, out);
                 if (cluster.getUnreplicatedTopics() > 0) out.printf("%n%s%n", unreplicatedWarning(cluster));

@@ -6,9 +6,7 @@ import akkord.protocol.grpc.v1.DescribeBalanceRequest;
 import akkord.protocol.grpc.v1.DrainNodeRequest;
 import akkord.protocol.grpc.v1.UndrainNodeRequest;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
-import akkord.sharding.cli.output.OutputFormat;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerRefusedException;
@@ -16,15 +14,10 @@ import io.grpc.Status;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster drain}. */
 @Command(
@@ -38,19 +31,10 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  akkord cluster drain 3"
         })
-final class ClusterDrainCommand implements Callable<Integer> {
+final class ClusterDrainCommand extends ReportCommand {
 
     /** The limit of consecutive failed requests; a controller change causes one or two. */
     private static final int UNANSWERED_MAX = 10;
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
 
     @Parameters(paramLabel = "N", description = "The node's id.")
     private int node;
@@ -75,7 +59,7 @@ final class ClusterDrainCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             BalancePlan plan = ask(client);
             if (!action.dryRun && !action.noWait && !action.cancel) plan = awaitDrained(client, plan);
-            BalancePrinter.print(plan, output, Invocation.out(spec));
+            BalancePrinter.print(plan, output, out());
         }
         return 0;
     }
@@ -137,8 +121,8 @@ final class ClusterDrainCommand implements Callable<Integer> {
     }
 
     private void tell(String line) {
-        if (output == OutputFormat.JSON) return;
-        PrintWriter out = Invocation.out(spec);
+        if (isJson()) return;
+        PrintWriter out = out();
         out.println(line);
         out.flush();
     }

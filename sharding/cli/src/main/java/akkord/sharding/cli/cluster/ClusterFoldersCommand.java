@@ -8,34 +8,23 @@ import akkord.protocol.grpc.v1.FolderDescription;
 import akkord.protocol.grpc.v1.FolderReplica;
 import akkord.protocol.grpc.v1.NodeDescription;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerAddress;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster folders}. */
 @Command(
         name = "folders",
         description = "Show the data folders of the nodes: space, replicas, and those on their way.",
         footer = {"", "Examples:", "  akkord cluster folders", "  akkord cluster folders --node 2 --replicas"})
-final class ClusterFoldersCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class ClusterFoldersCommand extends NodeCommand {
 
     @Option(names = "--node", paramLabel = "N", description = "Only of this node.")
     private @Nullable Integer only;
@@ -54,7 +43,7 @@ final class ClusterFoldersCommand implements Callable<Integer> {
                 described.getFoldersList().forEach(folder -> add(node.getId(), folder, folders, each));
             }
         }
-        PrintWriter out = Invocation.out(spec);
+        PrintWriter out = out();
         folders.print(out);
         if (!replicas) return 0;
         out.println();

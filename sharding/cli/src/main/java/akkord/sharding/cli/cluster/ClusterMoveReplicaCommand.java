@@ -5,18 +5,12 @@ import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.MoveReplicaRequest;
 import akkord.protocol.grpc.v1.NodeDescription;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerAddress;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster move-replica}. */
 @Command(
@@ -30,13 +24,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  akkord cluster move-replica orders 3 --node 2 --to /disk2/akkord/log"
         })
-final class ClusterMoveReplicaCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class ClusterMoveReplicaCommand extends NodeCommand {
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";
@@ -64,8 +52,7 @@ final class ClusterMoveReplicaCommand implements Callable<Integer> {
                             .setPartition(partition)
                             .setFolder(folder)
                             .build());
-            Invocation.out(spec)
-                    .println(topic + "-" + partition + " of node " + node + " is on its way to " + folder + ".");
+            out().println(topic + "-" + partition + " of node " + node + " is on its way to " + folder + ".");
         }
         return 0;
     }

@@ -2,16 +2,10 @@ package akkord.sharding.cli.cluster;
 
 import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.RemoveNodeRequest;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster remove-node}. */
 @Command(
@@ -26,13 +20,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  akkord cluster remove-node 3"
         })
-final class ClusterRemoveNodeCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class ClusterRemoveNodeCommand extends NodeCommand {
 
     @Parameters(paramLabel = "N", description = "The node's id.")
     private int node;
@@ -43,7 +31,7 @@ final class ClusterRemoveNodeCommand implements Callable<Integer> {
             client.call(
                     ClusterMethods.REMOVE_NODE,
                     RemoveNodeRequest.newBuilder().setId(node).build());
-            Invocation.out(spec).println("Removed node " + node + ".");
+            out().println("Removed node " + node + ".");
         }
         return 0;
     }

@@ -7,20 +7,14 @@ import akkord.protocol.grpc.v1.FeaturesMethods;
 import akkord.protocol.grpc.v1.NodeFeatures;
 import akkord.protocol.grpc.v1.UpgradeFeaturesRequest;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster upgrade}. */
 @Command(
@@ -34,13 +28,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  akkord cluster upgrade --dry-run"
         })
-final class ClusterUpgradeCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class ClusterUpgradeCommand extends NodeCommand {
 
     @Option(names = "--level", paramLabel = "N", description = "The feature level to go to (default: the newest).")
     private int level;
@@ -50,8 +38,8 @@ final class ClusterUpgradeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Invocation.requireAtLeast(spec, "--level", level, 1);
-        PrintWriter out = Invocation.out(spec);
+        requireAtLeast("--level", level, 1);
+        PrintWriter out = out();
         try (AkkordClient client = connection.open()) {
             DescribeFeaturesResponse before = describe(client);
             int wanted = level == 0 ? before.getNewestLevel() : level;

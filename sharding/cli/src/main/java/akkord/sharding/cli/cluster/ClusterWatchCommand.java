@@ -1,30 +1,18 @@
 package akkord.sharding.cli.cluster;
 
 import akkord.protocol.grpc.v1.ClusterEvent;
-import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.EventPrinter;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.OutputFormat;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord cluster watch}. */
 @Command(
         name = "watch",
         description = "Print what happens in the cluster, a line an event, until interrupted.",
         footer = {"", "Example:", "  akkord cluster watch --last 20"})
-final class ClusterWatchCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class ClusterWatchCommand extends NodeCommand {
 
     @Option(names = "--last", paramLabel = "N", description = "First the latest N events from before (default: 0).")
     private int last;
@@ -40,10 +28,9 @@ final class ClusterWatchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Invocation.requireAtLeast(spec, "--last", last, 0);
-        Invocation.requireAtLeast(spec, "--max", max, 1);
-        new EventPrinter(output, event -> true, ClusterWatchCommand::words)
-                .print(connection, last, max, Invocation.out(spec));
+        requireAtLeast("--last", last, 0);
+        requireAtLeast("--max", max, 1);
+        new EventPrinter(output, event -> true, ClusterWatchCommand::words).print(connection, last, max, out());
         return 0;
     }
 

@@ -3,10 +3,9 @@ package akkord.sharding.cli.consume;
 import akkord.protocol.grpc.v1.Delivery;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.PartitionDescription;
-import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Escapes;
 import akkord.sharding.cli.InterruptHook;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.StartingPoint;
 import akkord.sharding.cli.output.ProgressLine;
 import akkord.sharding.cli.output.Terminal;
@@ -15,15 +14,11 @@ import akkord.sharding.client.Servers;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord consume}. */
 @Command(
@@ -53,18 +48,12 @@ import picocli.CommandLine.Spec;
             "  akkord consume orders --group billing",
             "  akkord consume jobs --group workers --queue --format '%%o (%%d) %%v\\n'"
         })
-public final class ConsumeCommand implements Callable<Integer> {
+public final class ConsumeCommand extends NodeCommand {
 
     static final int ANSWER_BYTES = 1 << 20;
 
     /** The most queue records that may be acquired but not yet printed. */
     private static final int QUEUE_RECORDS = 500;
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
     private String topic = "";
@@ -147,29 +136,26 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Invocation.requireAtLeast(spec, "--max", max, 1);
+        requireAtLeast("--max", max, 1);
         if (group != null && !partitions.isEmpty())
-            throw Invocation.misuse(spec, "--partition does not go with --group: the group says who reads what.");
+            throw misuse("--partition does not go with --group: the group says who reads what.");
         if (group != null && from != null && from.offset != null)
-            throw Invocation.misuse(spec, "--offset does not go with --group: see akkord group reset.");
+            throw misuse("--offset does not go with --group: see akkord group reset.");
         if (queue && uncommitted)
-            throw Invocation.misuse(
-                    spec, "--uncommitted does not go with --queue: the group has a setting, share.isolation.level.");
-        if (group == null && queue)
-            throw Invocation.misuse(spec, "--queue goes with --group: name the share group to read from.");
+            throw misuse("--uncommitted does not go with --queue: the group has a setting, share.isolation.level.");
+        if (group == null && queue) throw misuse("--queue goes with --group: name the share group to read from.");
         RecordFormat recordFormat;
         StartingPoint start;
         try {
             recordFormat = json ? RecordFormat.json(topic) : RecordFormat.parse(format, Escapes.bytes(nullMarker));
             start = start();
         } catch (IllegalArgumentException wrong) {
-            throw Invocation.misuse(spec, String.valueOf(wrong.getMessage()));
+            throw misuse(String.valueOf(wrong.getMessage()));
         }
         boolean shown = !quiet && Terminal.isStandardError() && !Terminal.isStandardOutput();
-        ProgressLine progress = new ProgressLine(Invocation.err(spec), shown);
-        RecordDecoder decoder = new RecordDecoder(recordFormat, raw, Invocation.err(spec));
-        RecordPrinter printer =
-                new RecordPrinter(System.out, Invocation.err(spec), recordFormat, decoder, max, progress, follow);
+        ProgressLine progress = new ProgressLine(err(), shown);
+        RecordDecoder decoder = new RecordDecoder(recordFormat, raw, err());
+        RecordPrinter printer = new RecordPrinter(System.out, err(), recordFormat, decoder, max, progress, follow);
         TopicReader reader = new TopicReader(topic, partitions, start, follow, uncommitted, printer);
         String member = group;
         Servers servers = connection.servers();
@@ -183,12 +169,12 @@ public final class ConsumeCommand implements Callable<Integer> {
             servers.end();
             reader.close();
         })) {
-            if (follow || member != null) servers.follow(conversation, quiet ? null : Invocation.err(spec));
+            if (follow || member != null) servers.follow(conversation, quiet ? null : err());
             else readOnce(conversation);
         } finally {
             progress.end();
         }
-        if (shown && member == null) Invocation.err(spec).println("Read " + progress.soFar());
+        if (shown && member == null) err().println("Read " + progress.soFar());
         return printer.unreadable() ? 1 : 0;
     }
 
@@ -197,7 +183,7 @@ public final class ConsumeCommand implements Callable<Integer> {
      */
     private Servers.Conversation reportingWaitingRecords(
             Servers.Conversation reading, RecordPrinter printer, ProgressLine progress) {
-        WaitingRecords waiting = new WaitingRecords(topic, partitions, Invocation.err(spec));
+        WaitingRecords waiting = new WaitingRecords(topic, partitions, err());
         if (follow || group != null)
             return client -> {
                 try (WaitingRecords.Watch watch = waiting.watch(client)) {
@@ -222,7 +208,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             String member, AkkordClient client, TopicReader reader, StartingPoint start, RecordPrinter printer)
             throws InterruptedException {
         if (queue && printer.isFull()) {
-            PrintWriter err = Invocation.err(spec);
+            PrintWriter err = err();
             err.println("akkord: it is not known whether the last records are accepted: others may be given them.");
             err.flush();
             return null;
@@ -240,8 +226,8 @@ public final class ConsumeCommand implements Callable<Integer> {
                 client,
                 join,
                 stream -> queue
-                        ? new ShareGroupReader(stream, printer, Invocation.err(spec), !quiet)
-                        : new GroupReader(topic, stream, printer, Invocation.err(spec), !quiet));
+                        ? new ShareGroupReader(stream, printer, err(), !quiet)
+                        : new GroupReader(topic, stream, printer, err(), !quiet));
     }
 
     private StartingPoint start() {

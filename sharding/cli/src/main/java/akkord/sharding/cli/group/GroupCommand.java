@@ -1,9 +1,9 @@
 package akkord.sharding.cli.group;
 
+import akkord.sharding.cli.Invocation;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code akkord group}: names its subcommands. */
@@ -25,9 +25,6 @@ public final class GroupCommand implements Runnable {
 
     @Override
     public void run() {
-        CommandSpec self = spec;
-        if (self != null)
-            throw new ParameterException(
-                    self.commandLine(), "Say what to do with groups: list, describe, reset, watch or delete.");
+        throw Invocation.misuse(spec, "Say what to do with groups: list, describe, reset, watch or delete.");
     }
 }

@@ -3,18 +3,12 @@ package akkord.sharding.cli.group;
 import akkord.protocol.grpc.v1.DeleteGroupRequest;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.GroupsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord group delete}. */
 @Command(
@@ -24,13 +18,7 @@ import picocli.CommandLine.Spec;
             "The first that cannot be deleted ends the command."
         },
         footer = {"", "Example:", "  akkord group delete billing"})
-final class GroupDeleteCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class GroupDeleteCommand extends NodeCommand {
 
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The names of the groups.")
     private final List<String> names = new ArrayList<>();
@@ -45,7 +33,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
                                 .setName(name)
                                 .setIfRevision(revision(client, name))
                                 .build());
-                Invocation.out(spec).println("Deleted group " + name + ".");
+                out().println("Deleted group " + name + ".");
             }
         }
         return 0;

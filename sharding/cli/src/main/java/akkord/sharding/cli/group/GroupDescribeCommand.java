@@ -11,11 +11,9 @@ import akkord.protocol.grpc.v1.MemberPartition;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.PartitionEnds;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.cli.output.MessageJson;
-import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerRefusedException;
@@ -27,14 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord group describe}. */
 @Command(
@@ -44,7 +36,7 @@ import picocli.CommandLine.Spec;
             "Where a partition ends, and so how far the group lags behind, is asked of the node that leads it."
         },
         footer = {"", "Example:", "  akkord group describe billing"})
-final class GroupDescribeCommand implements Callable<Integer> {
+final class GroupDescribeCommand extends ReportCommand {
 
     /** The types of groups whose generations are called epochs. */
     private static final Set<String> EPOCHS = Set.of("consumer", "share", "streams");
@@ -52,17 +44,8 @@ final class GroupDescribeCommand implements Callable<Integer> {
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
     @Parameters(paramLabel = "GROUP", description = "The group's name.")
     private String name = "";
-
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -70,8 +53,8 @@ final class GroupDescribeCommand implements Callable<Integer> {
                 DescribeGroupRequest.newBuilder().setName(name).build();
         try (AkkordClient client = connection.open()) {
             DescribeGroupResponse group = client.call(GroupsMethods.DESCRIBE, request);
-            PrintWriter out = Invocation.out(spec);
-            if (output == OutputFormat.JSON) out.println(MessageJson.of(group));
+            PrintWriter out = out();
+            if (isJson()) out.println(MessageJson.of(group));
             else print(group, ends(client, group), out);
         }
         return 0;
@@ -98,7 +81,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
                 for (PartitionDescription partition : new PartitionEnds(topic, client::at).of(client, known))
                     ends.put(new TopicPartition(topic, partition.getPartition()), partition.getHighWatermark());
             } catch (ServerRefusedException | CommandFailedException unknown) {
-                Invocation.err(spec).println("The end of topic " + topic + " is not known: " + unknown.getMessage());
+                err().println("The end of topic " + topic + " is not known: " + unknown.getMessage());
             }
         }
         return ends;

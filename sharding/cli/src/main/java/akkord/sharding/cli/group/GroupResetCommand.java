@@ -15,8 +15,7 @@ import akkord.protocol.grpc.v1.SetGroupOffsetsRequest;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.PartitionEnds;
 import akkord.sharding.cli.StartingPoint;
 import akkord.sharding.cli.output.Table;
@@ -26,15 +25,11 @@ import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord group reset}. */
 @Command(
@@ -44,13 +39,7 @@ import picocli.CommandLine.Spec;
             "An offset outside of what a partition has is moved to the nearest that it has."
         },
         footer = {"", "Example:", "  akkord group reset billing orders --to earliest --dry-run"})
-final class GroupResetCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class GroupResetCommand extends NodeCommand {
 
     @Parameters(index = "0", paramLabel = "GROUP", description = "The group's name.")
     private String group = "";
@@ -104,7 +93,7 @@ final class GroupResetCommand implements Callable<Integer> {
                 table.row(topic, partition.getPartition(), from == null ? "none" : from, offset);
             }
             if (!dryRun) client.call(GroupsMethods.SET_OFFSETS, request.build());
-            table.print(Invocation.out(spec));
+            table.print(out());
         }
         return 0;
     }
@@ -169,7 +158,7 @@ final class GroupResetCommand implements Callable<Integer> {
         try {
             return StartingPoint.millis(time, System.currentTimeMillis());
         } catch (IllegalArgumentException wrong) {
-            throw Invocation.misuse(spec, String.valueOf(wrong.getMessage()));
+            throw misuse(String.valueOf(wrong.getMessage()));
         }
     }
 
@@ -179,6 +168,6 @@ final class GroupResetCommand implements Callable<Integer> {
         if (to.equals("earliest")) return earliest;
         if (to.equals("latest")) return latest;
         if (to.matches("\\d{1,18}")) return Long.parseLong(to);
-        throw Invocation.misuse(spec, "--to is earliest, latest or an offset, not '" + to + "'.");
+        throw misuse("--to is earliest, latest or an offset, not '" + to + "'.");
     }
 }

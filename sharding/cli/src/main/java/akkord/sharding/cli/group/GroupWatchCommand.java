@@ -1,18 +1,13 @@
 package akkord.sharding.cli.group;
 
 import akkord.protocol.grpc.v1.ClusterEvent;
-import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.EventPrinter;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.OutputFormat;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord group watch}. */
 @Command(
@@ -22,15 +17,9 @@ import picocli.CommandLine.Spec;
             "why each began, which partitions moved, how long it took, and the longest pause of a partition."
         },
         footer = {"", "Example:", "  akkord group watch billing --last 20"})
-final class GroupWatchCommand implements Callable<Integer> {
+final class GroupWatchCommand extends NodeCommand {
 
     private static final String KINDS = "group-";
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(paramLabel = "GROUP", arity = "0..1", description = "Only this group.")
     private @Nullable String name;
@@ -52,10 +41,9 @@ final class GroupWatchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Invocation.requireAtLeast(spec, "--last", last, 0);
-        Invocation.requireAtLeast(spec, "--max", max, 1);
-        new EventPrinter(output, this::isWanted, ClusterEvent::getMessage)
-                .print(connection, last, max, Invocation.out(spec));
+        requireAtLeast("--last", last, 0);
+        requireAtLeast("--max", max, 1);
+        new EventPrinter(output, this::isWanted, ClusterEvent::getMessage).print(connection, last, max, out());
         return 0;
     }
 

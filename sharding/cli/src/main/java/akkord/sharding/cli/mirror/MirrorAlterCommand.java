@@ -2,32 +2,21 @@ package akkord.sharding.cli.mirror;
 
 import akkord.protocol.grpc.v1.AlterMirrorRequest;
 import akkord.protocol.grpc.v1.MirrorsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord mirror alter}. */
 @Command(
         name = "alter",
         description = "Change a mirror's rate, patterns or login.",
         footer = {"", "Example:", "  akkord mirror alter old --max-rate 50MiB"})
-final class MirrorAlterCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class MirrorAlterCommand extends NodeCommand {
 
     @Parameters(paramLabel = "NAME", description = "The mirror's name.")
     private String name = "";
@@ -66,18 +55,18 @@ final class MirrorAlterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (properties != null && servers == null) throw Invocation.misuse(spec, "--client-properties needs --from.");
+        if (properties != null && servers == null) throw misuse("--client-properties needs --from.");
         AlterMirrorRequest.Builder request = AlterMirrorRequest.newBuilder();
         if (servers != null) request.setSource(ClientProperties.source(servers, properties));
         if (topics != null) request.setTopics(topics);
         if (groups != null) request.setGroups(groups);
         if (rate != null) request.setMaxBytesPerSecond(rate);
         if (skipsLost != null) request.setSkipLostRecords(skipsLost);
-        if (request.getAllFields().isEmpty()) throw Invocation.misuse(spec, "Say what to change.");
+        if (request.getAllFields().isEmpty()) throw misuse("Say what to change.");
         try (AkkordClient client = connection.open()) {
             client.call(MirrorsMethods.ALTER, request.setName(name).build(), MirrorCommand.ANSWER_WITHIN);
         }
-        Invocation.out(spec).println("Changed mirror " + name + ".");
+        out().println("Changed mirror " + name + ".");
         return 0;
     }
 }

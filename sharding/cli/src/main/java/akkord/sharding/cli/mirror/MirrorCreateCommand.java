@@ -3,20 +3,15 @@ package akkord.sharding.cli.mirror;
 import akkord.protocol.grpc.v1.CreateMirrorRequest;
 import akkord.protocol.grpc.v1.MirrorDescription;
 import akkord.protocol.grpc.v1.MirrorsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord mirror create}. */
 @Command(
@@ -29,13 +24,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  akkord mirror create old --from kafka.example.org:9092 --topics 'orders.*'"
         })
-final class MirrorCreateCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class MirrorCreateCommand extends NodeCommand {
 
     @Parameters(paramLabel = "NAME", description = "The mirror's name.")
     private String name = "";
@@ -110,7 +99,7 @@ final class MirrorCreateCommand implements Callable<Integer> {
                 .build();
         try (AkkordClient client = connection.open()) {
             MirrorDescription mirror = client.call(MirrorsMethods.CREATE, request, MirrorCommand.ANSWER_WITHIN);
-            PrintWriter out = Invocation.out(spec);
+            PrintWriter out = out();
             out.println("Created mirror " + name + ": it copies " + MirrorText.size(mirror.getSummary()) + " from "
                     + servers + ".");
             if (mirror.getPartitionsCount() == 0)

@@ -5,10 +5,8 @@ import akkord.protocol.grpc.v1.MirrorDescription;
 import akkord.protocol.grpc.v1.MirrorPartition;
 import akkord.protocol.grpc.v1.MirrorSummary;
 import akkord.protocol.grpc.v1.MirrorsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.cli.output.MessageJson;
-import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
@@ -16,28 +14,17 @@ import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord mirror describe}. */
 @Command(
         name = "describe",
         description = "Show a mirror's topics with their lag, and what does not follow.",
         footer = {"", "Example:", "  akkord mirror describe old --partitions"})
-final class MirrorDescribeCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class MirrorDescribeCommand extends ReportCommand {
 
     @Parameters(paramLabel = "NAME", description = "The mirror's name.")
     private String name = "";
@@ -45,17 +32,14 @@ final class MirrorDescribeCommand implements Callable<Integer> {
     @Option(names = "--partitions", description = "Show every partition.")
     private boolean showsPartitions;
 
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
-
     @Override
     public Integer call() throws InterruptedException {
         try (AkkordClient client = connection.open()) {
             DescribeMirrorRequest request =
                     DescribeMirrorRequest.newBuilder().setName(name).build();
             MirrorDescription mirror = client.call(MirrorsMethods.DESCRIBE, request, MirrorCommand.ANSWER_WITHIN);
-            if (output == OutputFormat.JSON) Invocation.out(spec).println(MessageJson.of(mirror));
-            else print(mirror, Invocation.out(spec));
+            if (isJson()) out().println(MessageJson.of(mirror));
+            else print(mirror, out());
         }
         return 0;
     }

@@ -4,8 +4,7 @@ import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.PromoteMirrorRequest;
 import akkord.protocol.grpc.v1.PromoteMirrorResponse;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.queue.Millis;
 import akkord.sharding.client.AkkordClient;
@@ -14,15 +13,10 @@ import io.grpc.Status;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord mirror promote}. */
 @Command(
@@ -37,15 +31,9 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  akkord mirror promote old"
         })
-final class MirrorPromoteCommand implements Callable<Integer> {
+final class MirrorPromoteCommand extends NodeCommand {
 
     private static final long PAUSE_MILLIS = 200;
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The mirror's name.")
     private String name = "";
@@ -84,7 +72,7 @@ final class MirrorPromoteCommand implements Callable<Integer> {
                 if (waitingFor.isEmpty()) return report(response, checked == null ? response : checked, missing);
                 if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) > waitMillis)
                     throw new CommandFailedException("The promotion is not complete: it waits for " + waitingFor + ".");
-                if (!waitingFor.equals(shown)) Invocation.err(spec).println("Waiting for " + waitingFor);
+                if (!waitingFor.equals(shown)) err().println("Waiting for " + waitingFor);
                 shown = waitingFor;
                 Thread.sleep(PAUSE_MILLIS);
             }
@@ -106,7 +94,7 @@ final class MirrorPromoteCommand implements Callable<Integer> {
     }
 
     private int report(PromoteMirrorResponse response, PromoteMirrorResponse checked, long missing) {
-        PrintWriter out = Invocation.out(spec);
+        PrintWriter out = out();
         out.println("Promoted " + Quantities.count(response.getTopicsCount(), "topic") + " with "
                 + Quantities.count(response.getPartitions(), "partition") + ".");
         if (isForced)

@@ -6,8 +6,7 @@ import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.VerifyMirrorRequest;
 import akkord.protocol.grpc.v1.VerifyMirrorResponse;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerRefusedException;
@@ -19,29 +18,18 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord mirror verify}. */
 @Command(
         name = "verify",
         description = "Compare a mirror's topics with the source, record by record.",
         footer = {"", "The exit code is 1 if a partition differs.", "", "Example:", "  akkord mirror verify old"})
-final class MirrorVerifyCommand implements Callable<Integer> {
+final class MirrorVerifyCommand extends NodeCommand {
 
     private static final Duration RETRY_AT_MOST = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 200;
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The mirror's name.")
     private String name = "";
@@ -58,7 +46,7 @@ final class MirrorVerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        PrintWriter out = Invocation.out(spec);
+        PrintWriter out = out();
         int partitions = 0;
         int differing = 0;
         try (AkkordClient client = connection.open()) {

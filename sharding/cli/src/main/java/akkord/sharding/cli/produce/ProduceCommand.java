@@ -8,12 +8,11 @@ import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Escapes;
 import akkord.sharding.cli.FailureMessages;
 import akkord.sharding.cli.HeaderConverter;
 import akkord.sharding.cli.InterruptHook;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.ProgressLine;
 import akkord.sharding.cli.output.Terminal;
 import akkord.sharding.client.AkkordClient;
@@ -32,15 +31,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord produce}. */
 @Command(
@@ -59,18 +55,12 @@ import picocli.CommandLine.Spec;
             "  akkord produce orders --value-schema orders-value orders.jsonl",
             "  akkord produce orders --transactional monday.txt tuesday.txt"
         })
-public final class ProduceCommand implements Callable<Integer> {
+public final class ProduceCommand extends NodeCommand {
 
     private static final int CHUNK_BYTES = 1 << 20;
 
     @Mixin
-    private final Connection connection = new Connection();
-
-    @Mixin
     private final SchemaOptions schemas = new SchemaOptions();
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic's name.")
     private String topic = "";
@@ -160,17 +150,17 @@ public final class ProduceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Invocation.requireAtLeast(spec, "--batch-bytes", batchBytes, 1);
+        requireAtLeast("--batch-bytes", batchBytes, 1);
         String misuse = schemas.misuse(keySeparator != null);
-        if (misuse != null) throw Invocation.misuse(spec, misuse);
+        if (misuse != null) throw misuse(misuse);
         RecordParser parser = parser();
         InputFiles inputs = new InputFiles(files);
         if (transactionalId != null) transactional = true;
-        if (transactional && acks != Acks.ACKS_ALL) throw Invocation.misuse(spec, "A transaction needs --acks all.");
+        if (transactional && acks != Acks.ACKS_ALL) throw misuse("A transaction needs --acks all.");
         try (OutputStream report = reportAcked == null ? null : open(reportAcked);
                 AkkordClient client = connection.open()) {
             Acknowledgements acknowledgements = new Acknowledgements(report);
-            ProgressLine progress = new ProgressLine(Invocation.err(spec), !quiet && Terminal.isStandardError());
+            ProgressLine progress = new ProgressLine(err(), !quiet && Terminal.isStandardError());
             if (transactional) {
                 produceTogether(client, inputs, parser, progress, acknowledgements);
             } else {
@@ -268,8 +258,8 @@ public final class ProduceCommand implements Callable<Integer> {
 
     private void remark(String remark) {
         if (quiet) return;
-        Invocation.err(spec).println("akkord: " + remark + " (--binary keeps every byte).");
-        Invocation.err(spec).flush();
+        err().println("akkord: " + remark + " (--binary keeps every byte).");
+        err().flush();
     }
 
     private static OutputStream open(Path file) throws IOException {
@@ -278,8 +268,7 @@ public final class ProduceCommand implements Callable<Integer> {
 
     private RecordParser parser() {
         ByteString separator = escaped(keySeparator);
-        if (separator != null && separator.isEmpty())
-            throw Invocation.misuse(spec, "--key-separator must not be empty.");
+        if (separator != null && separator.isEmpty()) throw misuse("--key-separator must not be empty.");
         return new RecordParser(separator, escaped(nullMarker), headers, Long.MAX_VALUE);
     }
 
@@ -288,7 +277,7 @@ public final class ProduceCommand implements Callable<Integer> {
         try {
             return ByteString.copyFrom(Escapes.bytes(text));
         } catch (IllegalArgumentException wrong) {
-            throw Invocation.misuse(spec, String.valueOf(wrong.getMessage()));
+            throw misuse(String.valueOf(wrong.getMessage()));
         }
     }
 
@@ -305,23 +294,23 @@ public final class ProduceCommand implements Callable<Integer> {
             progress.end();
             summarise(progress, acknowledgements);
         } catch (RuntimeException failed) {
-            Invocation.err(spec).println("akkord: " + FailureMessages.sentence(failed));
+            err().println("akkord: " + FailureMessages.sentence(failed));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        Invocation.err(spec).flush();
+        err().flush();
     }
 
     private void interrupted(TransactionalStream transaction, ProgressLine progress) {
         String outcome = transaction.abort();
         progress.end();
-        Invocation.err(spec).println("akkord: " + outcome);
-        Invocation.err(spec).flush();
+        err().println("akkord: " + outcome);
+        err().flush();
     }
 
     private void summarise(ProgressLine progress, Acknowledgements acknowledgements) {
         if (quiet) return;
-        Invocation.err(spec).println("Wrote " + progress.soFar() + acknowledgements.counts());
-        Invocation.err(spec).flush();
+        err().println("Wrote " + progress.soFar() + acknowledgements.counts());
+        err().flush();
     }
 }

@@ -4,11 +4,10 @@ import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.QueriedTopic;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
-import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.Escapes;
 import akkord.sharding.cli.HeaderConverter;
 import akkord.sharding.cli.InterruptHook;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.StartingPoint;
 import akkord.sharding.cli.consume.RecordDecoder;
 import akkord.sharding.cli.consume.RecordFormat;
@@ -18,15 +17,11 @@ import akkord.sharding.client.AnswerStream;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord query}. */
 @Command(
@@ -47,13 +42,7 @@ import picocli.CommandLine.Spec;
             "  akkord query orders payments --header trace=0af7 --since 2026-01-01T00:00:00Z --until 7d",
             "  akkord query orders --partition 2 --offset 1000..1999"
         })
-public final class QueryCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+public final class QueryCommand extends NodeCommand {
 
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics' names.")
     private final List<String> topics = new ArrayList<>();
@@ -146,9 +135,9 @@ public final class QueryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Invocation.requireAtLeast(spec, "--max", max, 1);
+        requireAtLeast("--max", max, 1);
         if (ignoreCase && texts.isEmpty())
-            throw Invocation.misuse(spec, "--ignore-case goes with --contains: keys and headers are compared exactly.");
+            throw misuse("--ignore-case goes with --contains: keys and headers are compared exactly.");
         QueryRequest request;
         MatchPrinter printer;
         RecordDecoder decoder;
@@ -156,11 +145,11 @@ public final class QueryCommand implements Callable<Integer> {
             request = request(System.currentTimeMillis());
             RecordFormat text = RecordFormat.parse(format, Escapes.bytes(nullMarker));
             boolean shown = !quiet && Terminal.isStandardError();
-            decoder = new RecordDecoder(json ? RecordFormat.json(topics.get(0)) : text, raw, Invocation.err(spec));
+            decoder = new RecordDecoder(json ? RecordFormat.json(topics.get(0)) : text, raw, err());
             printer = new MatchPrinter(
-                    System.out, Invocation.err(spec), topic -> json ? RecordFormat.json(topic) : text, decoder, shown);
+                    System.out, err(), topic -> json ? RecordFormat.json(topic) : text, decoder, shown);
         } catch (IllegalArgumentException wrong) {
-            throw Invocation.misuse(spec, String.valueOf(wrong.getMessage()));
+            throw misuse(String.valueOf(wrong.getMessage()));
         }
         try (AkkordClient client = connection.open();
                 AnswerStream<QueryRequest, QueryResponse> answers = client.query(request);

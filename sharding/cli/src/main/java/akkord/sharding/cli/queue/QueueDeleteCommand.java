@@ -2,33 +2,21 @@ package akkord.sharding.cli.queue;
 
 import akkord.protocol.grpc.v1.DeleteQueueRequest;
 import akkord.protocol.grpc.v1.QueueAdminMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord queue delete}. */
 @Command(
         name = "delete",
         description = "Delete work queues with their messages. The first that cannot be deleted ends the command.",
         footer = {"", "Example:", "  akkord queue delete jobs --if-empty"})
-final class QueueDeleteCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class QueueDeleteCommand extends NodeCommand {
 
     @Parameters(paramLabel = "QUEUE", arity = "1..*", description = "The names of the queues.")
     private final List<String> names = new ArrayList<>();
@@ -49,8 +37,7 @@ final class QueueDeleteCommand implements Callable<Integer> {
                         .setIfEmpty(ifEmpty)
                         .build();
                 long removed = client.call(QueueAdminMethods.DELETE, request).getRemoved();
-                Invocation.out(spec)
-                        .println("Deleted queue " + name + " with " + Quantities.count(removed, "ready message") + ".");
+                out().println("Deleted queue " + name + " with " + Quantities.count(removed, "ready message") + ".");
             }
         }
         return 0;

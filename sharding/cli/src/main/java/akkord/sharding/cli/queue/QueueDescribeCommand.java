@@ -9,43 +9,26 @@ import akkord.protocol.queue.OptionValues;
 import akkord.protocol.queue.QueueOption;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.queue.proto.QueueProtos;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.cli.output.MessageJson;
-import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord queue describe}. */
 @Command(
         name = "describe",
         description = "Show a work queue's messages, consumers and settings.",
         footer = {"", "Example:", "  akkord queue describe jobs"})
-final class QueueDescribeCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class QueueDescribeCommand extends ReportCommand {
 
     @Parameters(paramLabel = "QUEUE", description = "The queue's name.")
     private String name = "";
-
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -54,8 +37,8 @@ final class QueueDescribeCommand implements Callable<Integer> {
         try (AkkordClient client = connection.open()) {
             QueueSummary queue =
                     client.call(QueueAdminMethods.DESCRIBE, request).getQueue();
-            if (output == OutputFormat.JSON) Invocation.out(spec).println(MessageJson.of(queue));
-            else print(queue, Invocation.out(spec));
+            if (isJson()) out().println(MessageJson.of(queue));
+            else print(queue, out());
         }
         return 0;
     }

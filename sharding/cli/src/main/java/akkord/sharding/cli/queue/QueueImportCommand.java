@@ -4,8 +4,7 @@ import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
 import akkord.protocol.grpc.v1.ExchangeAdminMethods;
 import akkord.protocol.grpc.v1.QueueAdminMethods;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerRefusedException;
@@ -19,20 +18,15 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord queue import}. */
 @Command(
@@ -45,7 +39,7 @@ import picocli.CommandLine.Spec;
             "  rabbitmqctl export_definitions definitions.json",
             "  akkord queue import definitions.json"
         })
-final class QueueImportCommand implements Callable<Integer> {
+final class QueueImportCommand extends NodeCommand {
 
     /** Concurrent changes share a write of the journal. */
     private static final int REQUESTS_AT_A_TIME = 64;
@@ -56,12 +50,6 @@ final class QueueImportCommand implements Callable<Integer> {
             Status.Code.INVALID_ARGUMENT,
             Status.Code.NOT_FOUND,
             Status.Code.PERMISSION_DENIED);
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Parameters(paramLabel = "FILE", description = "The definitions, as JSON.")
     private Path file = Path.of("");
@@ -80,7 +68,7 @@ final class QueueImportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         RabbitDefinitions wanted = new RabbitDefinitions(read(), host);
-        PrintWriter out = Invocation.out(spec);
+        PrintWriter out = out();
         wanted.leftOut.forEach(part -> out.println(QueueText.printable("Left out: " + part + ".")));
         if (isDryRun) {
             out.println("Would import "
@@ -161,7 +149,7 @@ final class QueueImportCommand implements Callable<Integer> {
                 throw new IllegalStateException("a call has failed", failed);
             if (!OF_ONE_ENTRY.contains(why.code())) throw why;
             refused++;
-            Invocation.err(spec).println(QueueText.printable("Refused " + subject + ": " + why.getMessage()));
+            err().println(QueueText.printable("Refused " + subject + ": " + why.getMessage()));
             return false;
         }
     }

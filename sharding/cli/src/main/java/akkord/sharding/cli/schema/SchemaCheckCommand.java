@@ -42,10 +42,10 @@ final class SchemaCheckCommand implements Callable<Integer> {
                         .build());
         String against = " with " + schema.subject() + " at level " + verdict.getCompatibility() + ".";
         if (verdict.getCompatible()) {
-            call.print(verdict, "The schema is compatible" + against);
+            call.say(verdict, "The schema is compatible" + against);
             return 0;
         }
-        call.print(verdict, String.join(System.lineSeparator(), verdict.getProblemsList()));
+        call.say(verdict, String.join(System.lineSeparator(), verdict.getProblemsList()));
         throw new CommandFailedException("The schema is incompatible" + against);
     }
 }

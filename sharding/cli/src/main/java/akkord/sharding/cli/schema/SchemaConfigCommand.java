@@ -98,7 +98,7 @@ final class SchemaConfigCommand implements Callable<Integer> {
                 .row("normalize", effective.getNormalize(), source(own.hasNormalize()))
                 .row("mode", effective.getMode(), source(own.getMode().equals(effective.getMode())))
                 .print(new PrintWriter(text));
-        call.print(settings, text.toString().stripTrailing());
+        call.say(settings, text.toString().stripTrailing());
     }
 
     private String source(boolean isOwn) {

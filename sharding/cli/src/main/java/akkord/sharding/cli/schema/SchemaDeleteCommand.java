@@ -55,7 +55,7 @@ final class SchemaDeleteCommand implements Callable<Integer> {
         try (AkkordClient node = call.open()) {
             deleted = permanent ? deletePermanently(node, request) : node.call(SchemasMethods.DELETE, request.build());
         }
-        call.print(
+        call.say(
                 deleted,
                 (permanent ? "Permanently deleted " : "Deleted ")
                         + (deleted.getVersionsCount() == 1 ? "version " : "versions ")

@@ -54,7 +54,7 @@ final class SchemaGetCommand implements Callable<Integer> {
                             .setId(id)
                             .setWithSubjects(true)
                             .build());
-            call.print(found, found.getSchema().getText().stripTrailing());
+            call.say(found, found.getSchema().getText().stripTrailing());
         } else if (id == null && subject != null) {
             SchemaVersion found = call.ask(
                     SchemasMethods.GET_VERSION,
@@ -63,7 +63,7 @@ final class SchemaGetCommand implements Callable<Integer> {
                             .setVersion(call.version(Objects.requireNonNullElse(version, "latest")))
                             .setIncludeDeleted(withDeleted)
                             .build());
-            call.print(found, found.getSchema().getText().stripTrailing());
+            call.say(found, found.getSchema().getText().stripTrailing());
         } else throw call.misuse("Name either a subject or --id.");
         return 0;
     }

@@ -7,8 +7,7 @@ import akkord.protocol.grpc.v1.ImportSchemasRequest;
 import akkord.protocol.grpc.v1.SchemasMethods;
 import akkord.protocol.services.registry.remote.RegistryImport;
 import akkord.sharding.cli.CommandFailedException;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerRefusedException;
@@ -18,14 +17,10 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord schema import}. */
 @Command(
@@ -39,7 +34,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  akkord schema import http://registry.example.org:8081"
         })
-final class SchemaImportCommand implements Callable<Integer> {
+final class SchemaImportCommand extends NodeCommand {
 
     @Parameters(paramLabel = "URL", description = "A registry with Confluent's REST API.")
     private String url = "";
@@ -61,12 +56,6 @@ final class SchemaImportCommand implements Callable<Integer> {
             description = "Copy schemas that have metadata or rules without them, instead of leaving them out.")
     private boolean dropContracts;
 
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
     private int leftOut;
 
     @Override
@@ -80,7 +69,7 @@ final class SchemaImportCommand implements Callable<Integer> {
             copied = new RegistryImport(source, authorization, request -> send(node, request), this::leaveOut)
                     .run(dropContracts);
         }
-        Invocation.out(spec).println("Imported " + Quantities.count(copied, "version") + ".");
+        out().println("Imported " + Quantities.count(copied, "version") + ".");
         if (leftOut > 0)
             throw new CommandFailedException(
                     "The import has left out " + leftOut + " of the versions and subjects; see above.");
@@ -100,25 +89,23 @@ final class SchemaImportCommand implements Callable<Integer> {
 
     private void leaveOut(String reason) {
         leftOut++;
-        Invocation.err(spec).println("akkord: left out: " + reason);
+        err().println("akkord: left out: " + reason);
     }
 
     private String checkedUrl() {
         try {
             URI uri = new URI(url);
             if (uri.getRawUserInfo() != null)
-                throw Invocation.misuse(
-                        spec, "Give the credentials with --source-user and --source-secret-file, not in the URL.");
+                throw misuse("Give the credentials with --source-user and --source-secret-file, not in the URL.");
             if (url.matches("https?://[^/?#]+[^?#]*")) return url;
         } catch (URISyntaxException wrong) {
-            throw Invocation.misuse(spec, "The URL is malformed: " + wrong.getReason() + ".");
+            throw misuse("The URL is malformed: " + wrong.getReason() + ".");
         }
-        throw Invocation.misuse(spec, "The URL must begin with http:// or https:// and a host, and have no query.");
+        throw misuse("The URL must begin with http:// or https:// and a host, and have no query.");
     }
 
     private @Nullable String authorization() throws IOException {
-        if (secretFile == null && user != null)
-            throw Invocation.misuse(spec, "--source-user needs --source-secret-file.");
+        if (secretFile == null && user != null) throw misuse("--source-user needs --source-secret-file.");
         if (secretFile == null) return null;
         String secret = TextFile.read(secretFile).lines().findFirst().orElse("");
         return user == null

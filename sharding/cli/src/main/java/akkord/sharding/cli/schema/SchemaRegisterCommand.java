@@ -41,7 +41,7 @@ final class SchemaRegisterCommand implements Callable<Integer> {
                         .setSchema(schema.read(call))
                         .setNormalize(normalize)
                         .build());
-        call.print(
+        call.say(
                 version,
                 "The schema is version " + version.getVersion() + " of " + version.getSubject() + ", with id "
                         + version.getId() + ".");

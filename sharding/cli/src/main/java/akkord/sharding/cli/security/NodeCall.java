@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 
 /** Shared by simple commands: makes one call to a node and prints the response as text or JSON. */
 @Command
-public final class NodeCall {
+public class NodeCall {
     @Mixin
     private final Connection connection = new Connection();
 

@@ -1,23 +1,18 @@
 package akkord.sharding.cli.sql;
 
 import akkord.protocol.config.TextFile;
-import akkord.sharding.cli.Connection;
 import akkord.sharding.cli.InterruptHook;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Terminal;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord sql}. */
 @Command(
@@ -35,13 +30,7 @@ import picocli.CommandLine.Spec;
             "  akkord sql --file report.sql --output csv > report.csv",
             "  akkord sql"
         })
-public final class SqlCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+public final class SqlCommand extends NodeCommand {
 
     @Parameters(paramLabel = "SQL", arity = "0..1", description = "Statements, separated by semicolons.")
     private @Nullable String statements;
@@ -67,18 +56,12 @@ public final class SqlCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (statements != null && file != null)
-            throw Invocation.misuse(spec, "Give the statements or --file, not both.");
+        if (statements != null && file != null) throw misuse("Give the statements or --file, not both.");
         try (AkkordClient client = connection.open()) {
             StatementRunner runner = new StatementRunner(
-                    client,
-                    Invocation.out(spec),
-                    Invocation.err(spec),
-                    timeZone,
-                    parameters,
-                    !quiet && Terminal.isStandardError());
+                    client, out(), err(), timeZone, parameters, !quiet && Terminal.isStandardError());
             if (statements == null && file == null && Terminal.isStandardInput()) {
-                new SqlShell(runner, output, Invocation.out(spec), Invocation.err(spec)).run();
+                new SqlShell(runner, output, out(), err()).run();
                 return 0;
             }
             String script = script();

@@ -3,34 +3,22 @@ package akkord.sharding.cli.topic;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.TopicsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord topic alter}. */
 @Command(
         name = "alter",
         description = "Change a topic's settings, add partitions to it. Settings that are not named stay.",
         footer = {"", "Example:", "  akkord topic alter orders --partitions 12 --config retention.ms=3600000"})
-final class TopicAlterCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class TopicAlterCommand extends NodeCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
     private String name = "";
@@ -58,15 +46,14 @@ final class TopicAlterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Invocation.requireAtLeast(spec, "--partitions", partitions, 1);
+        requireAtLeast("--partitions", partitions, 1);
         boolean config = !set.isEmpty() || !remove.isEmpty();
-        if (!config && partitions == 0)
-            throw Invocation.misuse(spec, "Say what to change: --config, --delete-config or --partitions.");
+        if (!config && partitions == 0) throw misuse("Say what to change: --config, --delete-config or --partitions.");
         try (AkkordClient client = connection.open()) {
             if (config) client.call(TopicsMethods.ALTER_CONFIG, configChange());
             if (partitions > 0) client.call(TopicsMethods.ADD_PARTITIONS, morePartitions());
         }
-        Invocation.out(spec).println((dryRun ? "Would alter topic " : "Altered topic ") + name + ".");
+        out().println((dryRun ? "Would alter topic " : "Altered topic ") + name + ".");
         return 0;
     }
 

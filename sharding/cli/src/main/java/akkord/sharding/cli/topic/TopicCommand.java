@@ -1,9 +1,9 @@
 package akkord.sharding.cli.topic;
 
+import akkord.sharding.cli.Invocation;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code akkord topic}: names its subcommands. */
@@ -25,9 +25,6 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-        CommandSpec self = spec;
-        if (self != null)
-            throw new ParameterException(
-                    self.commandLine(), "Say what to do with topics: create, list, describe, alter or delete.");
+        throw Invocation.misuse(spec, "Say what to do with topics: create, list, describe, alter or delete.");
     }
 }

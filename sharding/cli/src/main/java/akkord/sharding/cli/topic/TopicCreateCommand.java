@@ -3,33 +3,21 @@ package akkord.sharding.cli.topic;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord topic create}. */
 @Command(
         name = "create",
         description = "Create a topic; returns once every partition has a leader that serves.",
         footer = {"", "Example:", "  akkord topic create orders --partitions 6 --config retention.ms=86400000"})
-final class TopicCreateCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class TopicCreateCommand extends NodeCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "The name: letters, digits, '.', '_' and '-', at most 249.")
     private String name = "";
@@ -54,8 +42,8 @@ final class TopicCreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Invocation.requireAtLeast(spec, "--partitions", partitions, 1);
-        Invocation.requireAtLeast(spec, "--replication-factor", replicationFactor, 1);
+        requireAtLeast("--partitions", partitions, 1);
+        requireAtLeast("--replication-factor", replicationFactor, 1);
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
@@ -67,7 +55,7 @@ final class TopicCreateCommand implements Callable<Integer> {
             TopicDescription topic = client.call(TopicsMethods.CREATE, request).getTopic();
             int made = dryRun && topic.getPartitionsCount() == 0 ? partitions : topic.getPartitionsCount();
             String counted = made == 0 ? "" : " with " + Quantities.count(made, "partition");
-            Invocation.out(spec).println((dryRun ? "Would create topic " : "Created topic ") + name + counted + ".");
+            out().println((dryRun ? "Would create topic " : "Created topic ") + name + counted + ".");
         }
         return 0;
     }

@@ -2,31 +2,19 @@ package akkord.sharding.cli.topic;
 
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
 import akkord.protocol.grpc.v1.TopicsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord topic delete}. */
 @Command(
         name = "delete",
         description = "Delete topics with all their records. The first that cannot be deleted ends the command.",
         footer = {"", "Example:", "  akkord topic delete orders"})
-final class TopicDeleteCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class TopicDeleteCommand extends NodeCommand {
 
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The names of the topics.")
     private final List<String> names = new ArrayList<>();
@@ -38,7 +26,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
                 DeleteTopicRequest request =
                         DeleteTopicRequest.newBuilder().setName(name).build();
                 client.call(TopicsMethods.DELETE, request);
-                Invocation.out(spec).println("Deleted topic " + name + ".");
+                out().println("Deleted topic " + name + ".");
             }
         }
         return 0;

@@ -5,47 +5,31 @@ import akkord.protocol.grpc.v1.DescribeTopicRequest;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
 import akkord.sharding.cli.PartitionEnds;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.cli.output.MessageJson;
-import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord topic describe}. */
 @Command(
         name = "describe",
         description = "Show a topic's partitions and settings.",
         footer = {"", "Example:", "  akkord topic describe orders --all-settings"})
-final class TopicDescribeCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class TopicDescribeCommand extends ReportCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
     private String name = "";
 
     @Option(names = "--all-settings", description = "Also the settings the topic does not set itself.")
     private boolean allSettings;
-
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -59,8 +43,8 @@ final class TopicDescribeCommand implements Callable<Integer> {
                     .addAllPartitions(
                             new PartitionEnds(name, client::at).asFarAsKnown(client, known.getPartitionsList()))
                     .build();
-            PrintWriter out = Invocation.out(spec);
-            if (output == OutputFormat.JSON) out.println(MessageJson.of(topic));
+            PrintWriter out = out();
+            if (isJson()) out.println(MessageJson.of(topic));
             else print(topic, out);
         }
         return 0;

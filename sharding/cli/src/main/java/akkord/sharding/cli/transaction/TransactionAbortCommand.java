@@ -4,17 +4,12 @@ import akkord.protocol.grpc.v1.DescribeTransactionRequest;
 import akkord.protocol.grpc.v1.ForceAbortRequest;
 import akkord.protocol.grpc.v1.HangingTransaction;
 import akkord.protocol.grpc.v1.TransactionsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord transaction abort}. */
 @Command(
@@ -29,13 +24,7 @@ import picocli.CommandLine.Spec;
             "  akkord transaction abort billing-1",
             "  akkord transaction abort --topic orders --partition 2 --producer 4711"
         })
-final class TransactionAbortCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class TransactionAbortCommand extends NodeCommand {
 
     @Parameters(paramLabel = "ID", arity = "0..1", description = "The transactional id.")
     private @Nullable String id;
@@ -56,8 +45,7 @@ final class TransactionAbortCommand implements Callable<Integer> {
             client.call(
                     TransactionsMethods.FORCE_ABORT,
                     request.hasHanging() ? request : ofOpenTransaction(client, request));
-            Invocation.out(spec)
-                    .println(
+            out().println(
                             request.hasHanging()
                                     ? "Aborted the transaction of producer " + producer + "."
                                     : "Aborted transaction " + id + ".");
@@ -82,7 +70,7 @@ final class TransactionAbortCommand implements Callable<Integer> {
         if (id != null && !isPlaced)
             return ForceAbortRequest.newBuilder().setTransactionalId(id).build();
         if (id != null || topic == null || partition == null || producer == null)
-            throw Invocation.misuse(spec, "Say which: a transactional id, or --topic, --partition and --producer.");
+            throw misuse("Say which: a transactional id, or --topic, --partition and --producer.");
         return ForceAbortRequest.newBuilder()
                 .setHanging(HangingTransaction.newBuilder()
                         .setTopic(topic)

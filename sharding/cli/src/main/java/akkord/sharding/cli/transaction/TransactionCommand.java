@@ -1,9 +1,9 @@
 package akkord.sharding.cli.transaction;
 
+import akkord.sharding.cli.Invocation;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code akkord transaction}: names its subcommands. */
@@ -19,9 +19,6 @@ public final class TransactionCommand implements Runnable {
 
     @Override
     public void run() {
-        CommandSpec self = spec;
-        if (self != null)
-            throw new ParameterException(
-                    self.commandLine(), "Say what to do with transactions: list, describe or abort.");
+        throw Invocation.misuse(spec, "Say what to do with transactions: list, describe or abort.");
     }
 }

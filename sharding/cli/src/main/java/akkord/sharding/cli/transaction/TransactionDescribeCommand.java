@@ -5,23 +5,15 @@ import akkord.protocol.grpc.v1.DescribeTransactionResponse;
 import akkord.protocol.grpc.v1.TransactionPartition;
 import akkord.protocol.grpc.v1.TransactionSummary;
 import akkord.protocol.grpc.v1.TransactionsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.cli.output.MessageJson;
-import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord transaction describe}. */
 @Command(
@@ -29,19 +21,10 @@ import picocli.CommandLine.Spec;
         description = "Show a writer's last transaction: its state, the partitions it has written to, the groups whose "
                 + "offsets are committed with it.",
         footer = {"", "Example:", "  akkord transaction describe billing-1"})
-final class TransactionDescribeCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class TransactionDescribeCommand extends ReportCommand {
 
     @Parameters(paramLabel = "ID", description = "The transactional id.")
     private String id = "";
-
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -49,8 +32,8 @@ final class TransactionDescribeCommand implements Callable<Integer> {
                 DescribeTransactionRequest.newBuilder().setTransactionalId(id).build();
         try (AkkordClient client = connection.open()) {
             DescribeTransactionResponse described = client.call(TransactionsMethods.DESCRIBE, request);
-            PrintWriter out = Invocation.out(spec);
-            if (output == OutputFormat.JSON) out.println(MessageJson.of(described));
+            PrintWriter out = out();
+            if (isJson()) out.println(MessageJson.of(described));
             else print(described, out);
         }
         return 0;

@@ -5,23 +5,17 @@ import akkord.protocol.grpc.v1.ListTransactionsRequest;
 import akkord.protocol.grpc.v1.OpenTransaction;
 import akkord.protocol.grpc.v1.TransactionSummary;
 import akkord.protocol.grpc.v1.TransactionsMethods;
-import akkord.sharding.cli.Connection;
-import akkord.sharding.cli.Invocation;
+import akkord.sharding.cli.ReportCommand;
 import akkord.sharding.cli.output.MessageJson;
-import akkord.sharding.cli.output.OutputFormat;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
 import com.google.protobuf.Message;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code akkord transaction list}. */
 @Command(
@@ -32,13 +26,7 @@ import picocli.CommandLine.Spec;
                     + "without a transactional id hangs: no coordinator knows of it, and 'transaction abort' ends it."
         },
         footer = {"", "Examples:", "  akkord transaction list", "  akkord transaction list --topic orders"})
-final class TransactionListCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Connection connection = new Connection();
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class TransactionListCommand extends ReportCommand {
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "What is open in the partitions of this topic.")
     private @Nullable String topic;
@@ -46,12 +34,9 @@ final class TransactionListCommand implements Callable<Integer> {
     @Option(names = "--partition", paramLabel = "N", description = "With --topic: in this one only.")
     private @Nullable Integer partition;
 
-    @Option(names = "--output", paramLabel = "text|json", description = "For people, or for programs (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
-
     @Override
     public Integer call() throws InterruptedException {
-        if (topic == null && partition != null) throw Invocation.misuse(spec, "--partition needs --topic.");
+        if (topic == null && partition != null) throw misuse("--partition needs --topic.");
         try (AkkordClient client = connection.open()) {
             if (topic == null) {
                 List<TransactionSummary> all = client.call(
@@ -75,9 +60,9 @@ final class TransactionListCommand implements Callable<Integer> {
     }
 
     private void print(List<? extends Message> found, Table table, String none) {
-        PrintWriter out = Invocation.out(spec);
-        if (output == OutputFormat.JSON) out.println(MessageJson.of(found));
-        else if (found.isEmpty()) Invocation.err(spec).println(none);
+        PrintWriter out = out();
+        if (isJson()) out.println(MessageJson.of(found));
+        else if (found.isEmpty()) err().println(none);
         else table.print(out);
     }
 
