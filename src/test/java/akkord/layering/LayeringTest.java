@@ -306,9 +306,7 @@ class LayeringTest {
                 .that()
                 .doNotHaveFullyQualifiedName("akkord.sharding.controller.ControllerHost")
                 .and()
-                .doNotHaveFullyQualifiedName("akkord.sharding.schema.RegistryHost")
-                .and()
-                .doNotHaveFullyQualifiedName("akkord.sharding.exchange.TopologyHost")
+                .doNotHaveFullyQualifiedName("akkord.sharding.ask.BesideController")
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "an actor watches another",

@@ -1,64 +1,51 @@
 package akkord.sharding.exchange;
 
 import akka.actor.Address;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
+import akka.actor.typed.Behavior;
+import akkord.actors.exchange.PersistentTopology;
 import akkord.protocol.domain.ErrorCode;
-import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.exchange.TopologyAccess;
-import akkord.protocol.exchange.TopologyMessage;
 import akkord.protocol.exchange.TopologyMessage.Command;
 import akkord.protocol.exchange.TopologyReply;
 import akkord.protocol.exchange.TopologyRequest;
 import akkord.protocol.metadata.MetadataCache;
-import akkord.sharding.ask.Asks;
-import akkord.sharding.ask.WellKnown;
+import akkord.sharding.ask.BesideController;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 
-/** Sends this node's requests to the {@link TopologyHost} of the controller's node. Thread-safe. */
+/** Sends this node's requests to the topology's actor, which runs beside the controller. Thread-safe. */
 public final class TopologyLink implements TopologyAccess {
 
-    private final ActorSystem<?> system;
-    private final int node;
-    private final MetadataCache metadata;
-    private final IntFunction<Optional<Address>> addresses;
-    private final ActorRef<TopologyMessage> host;
+    private final BesideController<Command> host;
 
     /** @param addresses the cluster address of a node, by its id */
     public TopologyLink(
             ActorSystem<?> system, int node, MetadataCache metadata, IntFunction<Optional<Address>> addresses) {
-        this.system = system;
-        this.node = node;
-        this.metadata = metadata;
-        this.addresses = addresses;
-        host = system.systemActorOf(TopologyHost.create(node, metadata), TopologyHost.NAME, Props.empty());
+        BesideController.Hosted<Command> topology = new BesideController.Hosted<>() {
+            @Override
+            public Behavior<Command> behavior() {
+                return PersistentTopology.create(
+                        system.settings().config().getConfig("akkord.exchanges"), metadata::image);
+            }
+
+            @Override
+            public void refuse(Command command) {
+                Refusal why = new Refusal(
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "the store of exchanges and bindings moves to another node");
+                command.replyTo().tell(new TopologyReply.Refused(why));
+            }
+        };
+        host = new BesideController<>(
+                system, new BesideController.Node(node, metadata, addresses), "exchanges", Command.class, topology);
     }
 
     @Override
     public CompletionStage<TopologyReply> ask(TopologyRequest request, Duration atMost) {
-        int controller = metadata.image().controllerNode();
-        if (controller == node)
-            return Asks.<TopologyMessage, TopologyReply>ask(
-                    system, host, atMost, replyTo -> new Command(request, replyTo));
-        CompletableFuture<TopologyReply> reply = new CompletableFuture<>();
-        Optional<Address> address = controller < 0 ? Optional.empty() : addresses.apply(controller);
-        if (address.isEmpty())
-            reply.completeExceptionally(
-                    new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the cluster has no controller"));
-        else
-            WellKnown.<TopologyReply>ask(
-                            system, address.get(), TopologyHost.NAME, atMost, replyTo -> new Command(request, replyTo))
-                    .whenCompleteAsync(
-                            (answer, failure) -> {
-                                if (failure == null) reply.complete(answer);
-                                else reply.completeExceptionally(failure);
-                            },
-                            Runnable::run);
-        return reply;
+        return host.ask(host.controller(), atMost, replyTo -> new Command(request, replyTo));
     }
 }

@@ -36,6 +36,7 @@ import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.DoorRow;
 import akkord.protocol.transaction.TransactionAccess;
+import akkord.sharding.ask.BesideController;
 import akkord.sharding.balance.BalanceContext;
 import akkord.sharding.balance.BalancerHost;
 import akkord.sharding.data.DataFolders;
@@ -325,7 +326,8 @@ final class NodeStart {
                 queues,
                 new TopologyLink(actors, settings.nodeId(), cache, new JournalPeers(actors)::addressOf),
                 new RegistryLink(
-                        actors, new RegistryLink.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
+                        actors,
+                        new BesideController.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
                 transactions);
     }
 

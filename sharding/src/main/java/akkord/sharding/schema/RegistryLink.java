@@ -1,12 +1,10 @@
 package akkord.sharding.schema;
 
-import akka.actor.Address;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
+import akka.actor.typed.Behavior;
+import akkord.actors.schema.PersistentRegistry;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metrics.Family;
@@ -15,15 +13,14 @@ import akkord.protocol.schema.SchemaCache;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.schema.SchemaLookup;
-import akkord.protocol.schema.SchemaMessage;
 import akkord.protocol.schema.SchemaMessage.Command;
 import akkord.protocol.schema.SchemaMessage.Invalidate;
 import akkord.protocol.schema.SchemaMessage.Invalidated;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.schema.SchemaReply;
 import akkord.protocol.schema.SchemaRequest;
-import akkord.sharding.ask.Asks;
-import akkord.sharding.schema.RegistryHost.Forward;
+import akkord.sharding.ask.BesideController;
+import akkord.sharding.ask.BesideController.Node;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
@@ -33,40 +30,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** This node's {@link SchemaRegistry}: sends each request to the controller's node, and retries it while the registry moves. */
 public final class RegistryLink implements SchemaRegistry, Reporter {
 
-    static final String SETTINGS = "akkord.schema-registry";
+    private static final String SETTINGS = "akkord.schema-registry";
 
     /** After this, a request that may be repeated is sent again, because the controller may have moved. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long RETRY_PAUSE_MILLIS = 100;
 
-    /** @param addresses the cluster address of a node, by its id */
-    public record Node(int id, MetadataCache metadata, IntFunction<Optional<Address>> addresses) {}
-
-    private final ActorSystem<?> system;
     private final Node node;
     private final Config config;
     private final Duration timeout;
     private final int requestsMax;
-    private final ActorRef<SchemaMessage> host;
+    private final BesideController<Command> host;
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicReference<Reporter> metrics = new AtomicReference<>(List::of);
     private volatile @Nullable SchemaCache cache;
 
     public RegistryLink(ActorSystem<?> system, Node node) {
-        this.system = system;
         this.node = node;
         config = system.settings().config().getConfig(SETTINGS);
         timeout = config.getDuration("request-timeout");
         requestsMax = config.getInt("requests-max");
-        host = system.systemActorOf(
-                RegistryHost.create(node, this::onInvalidate, metrics), RegistryHost.NAME, Props.empty());
+        host = new BesideController<>(system, node, "schema-registry", Command.class, new Registry());
     }
 
     @Override
@@ -94,9 +84,30 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
         return Objects.requireNonNull(metrics.get()).report();
     }
 
-    private void onInvalidate(Invalidate changed) {
-        SchemaCache existing = cache;
-        if (existing != null) existing.invalidate(changed.subjects(), changed.ids());
+    private final class Registry implements BesideController.Hosted<Command> {
+
+        @Override
+        public Behavior<Command> behavior() {
+            return PersistentRegistry.create(config, metrics::set);
+        }
+
+        @Override
+        public void refuse(Command command) {
+            command.replyTo().tell(unavailable("the schema registry moves to another node"));
+        }
+
+        @Override
+        public void onNodeMessage(Object message) {
+            if (!(message instanceof Invalidate changed)) return;
+            SchemaCache existing = cache;
+            if (existing != null) existing.invalidate(changed.subjects(), changed.ids());
+            changed.replyTo().tell(new Invalidated(node.id()));
+        }
+
+        @Override
+        public void onStopped() {
+            metrics.set(List::of);
+        }
     }
 
     @Override
@@ -138,15 +149,13 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
     }
 
     private CompletableFuture<SchemaReply> send(SchemaRequest request) {
-        int controller = node.metadata().image().controllerNode();
-        if (controller < 0) return CompletableFuture.completedFuture(unavailable("the cluster has no controller"));
+        int controller = host.controller();
         // The registry on this node refuses the commands that it loses, and a large one needs seconds to recover.
         boolean mayBeLost = controller != node.id();
-        return Asks.<SchemaMessage, SchemaReply>ask(
-                system,
-                host,
+        return host.ask(
+                controller,
                 request.repeatable() && mayBeLost ? ATTEMPT_TIMEOUT : timeout,
-                replyTo -> new Forward(controller, new Command(request, replyTo)));
+                replyTo -> new Command(request, replyTo));
     }
 
     private static SchemaReply unavailable(String message) {
@@ -160,11 +169,8 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
         Duration atMost = config.getDuration("invalidation-timeout");
         return CompletableFuture.allOf(image.nodes().values().stream()
                 .filter(other -> other.id() == node.id() || other.status() == NodeStatus.UP)
-                .map(other -> Asks.<SchemaMessage, Invalidated>ask(
-                                system,
-                                host,
-                                atMost,
-                                replyTo -> new Forward(other.id(), new Invalidate(subjects, ids, replyTo)))
+                .map(other -> host.<Invalidated>ask(
+                                other.id(), atMost, replyTo -> new Invalidate(subjects, ids, replyTo))
                         .handle((done, silent) -> true))
                 .toArray(CompletableFuture[]::new));
     }
