@@ -58,7 +58,7 @@ class LayeringTest {
     };
 
     private static final Pattern CLOCKS = Pattern.compile(
-            "java\\.lang\\.System\\.(currentTimeMillis|nanoTime)|java\\.time\\.(Clock\\.|\\w+\\.now)|.*\\.SteadyTime\\.");
+            "java\\.lang\\.System\\.(currentTimeMillis|nanoTime)|java\\.time\\.(Clock\\.|\\w+\\.now)|.*\\.SteadyTime\\.|.*\\.Stages\\.(?!cause)");
 
     private static final JavaClasses OURS = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -4,15 +4,14 @@ import akkord.actors.group.core.UnverifiedCommit;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.time.Stages;
 import akkord.protocol.transaction.TransactionReply.Joined;
-import java.util.concurrent.CompletionException;
 
 /** A group's message to itself with the transaction coordinator's reply, or a refusal if the request failed. */
 record CommitVerified(UnverifiedCommit commit, Joined answer) {
 
     static Joined unanswered(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Stages.cause(failure);
         return Joined.refused(
                 cause instanceof RefusedException refused
                         ? refused.refusal()

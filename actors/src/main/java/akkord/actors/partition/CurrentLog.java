@@ -4,8 +4,8 @@ import akkord.actors.partition.core.ReplicaState;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.actors.partition.storage.ReplicaLogs;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.time.Stages;
 import java.io.IOException;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ final class CurrentLog {
     }
 
     private static @Nullable Throwable cause(@Nullable Throwable failure) {
-        return failure instanceof CompletionException ? failure.getCause() : failure;
+        return failure == null ? null : Stages.cause(failure);
     }
 
     /** Flushes, and keeps the files, which {@link #delete} may still remove. @return whether all went well */

@@ -22,6 +22,7 @@ import akkord.protocol.partition.PartitionCommand.EndTransaction;
 import akkord.protocol.partition.PartitionCommand.TransactionEnded;
 import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.partition.Reply;
+import akkord.protocol.time.Stages;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionMarker;
 import akkord.protocol.transaction.TransactionNumber;
@@ -30,7 +31,6 @@ import akkord.protocol.transaction.TransactionRequest;
 import akkord.protocol.transaction.TransactionalProducer;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +99,7 @@ final class PartitionTransactions {
 
     private static OwnMessage answer(JoinRequest join, @Nullable Joined joined, @Nullable Throwable failure) {
         if (joined != null) return new OwnMessage.Joined(join, joined.transaction(), joined.why());
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = failure == null ? null : Stages.cause(failure);
         Refusal why = cause instanceof RefusedException refused
                 ? refused.refusal()
                 : new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the coordinator could not be asked: " + cause);

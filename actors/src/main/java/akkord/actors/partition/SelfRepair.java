@@ -7,6 +7,7 @@ import akkord.actors.partition.storage.StorageRefusals;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.PartitionCommand.Assign;
 import akkord.protocol.partition.PartitionCommand.ReportBadBatch;
+import akkord.protocol.time.Backoff;
 import akkord.protocol.time.SteadyTime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,8 +29,7 @@ final class SelfRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
-    private static final long PAUSE_MILLIS_MIN = TimeUnit.MINUTES.toMillis(1);
-    private static final long PAUSE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
+    private static final Backoff BACKOFF = new Backoff(TimeUnit.MINUTES.toMillis(1), TimeUnit.DAYS.toMillis(1));
 
     private final Replica replica;
 
@@ -38,7 +38,7 @@ final class SelfRepair {
 
     private long offset;
     private boolean waitingAnnounced;
-    private long pauseMillis = PAUSE_MILLIS_MIN;
+    private long pauseMillis;
     private long notBeforeMillis = Long.MIN_VALUE;
 
     /** When the log was set aside; -1: not by this process. */
@@ -133,8 +133,8 @@ final class SelfRepair {
         replica.stopServing(StorageRefusals.copiedAnew(replica.partition));
         replica.log.abandon();
         long nowMillis = SteadyTime.millis();
-        boolean again = notBeforeMillis != Long.MIN_VALUE && nowMillis - notBeforeMillis < PAUSE_MILLIS_MAX;
-        pauseMillis = again ? Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX) : PAUSE_MILLIS_MIN;
+        boolean again = notBeforeMillis != Long.MIN_VALUE && nowMillis - notBeforeMillis < BACKOFF.maxMillis();
+        pauseMillis = BACKOFF.after(again ? pauseMillis : 0);
         notBeforeMillis = nowMillis + pauseMillis;
         return what;
     }

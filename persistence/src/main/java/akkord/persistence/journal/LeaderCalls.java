@@ -4,10 +4,10 @@ import akkord.persistence.journal.peer.PeerCalls;
 import akkord.persistence.journal.rpc.CallKind;
 import akkord.persistence.journal.state.JournalState;
 import akkord.persistence.journal.state.Operation;
+import akkord.protocol.time.Stages;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -88,8 +88,7 @@ final class LeaderCalls {
             long backoffMillis = tuning.retryBackoff().toMillis();
             if (closed || request.leftMillis() <= backoffMillis)
                 return CompletableFuture.failedFuture(gaveUp(request, failure));
-            Executor later = CompletableFuture.delayedExecutor(backoffMillis, TimeUnit.MILLISECONDS);
-            return CompletableFuture.supplyAsync(() -> attempt(request), later).thenCompose(next -> next);
+            return Stages.later(tuning.retryBackoff(), () -> attempt(request));
         });
     }
 

@@ -6,6 +6,7 @@ import akkord.persistence.journal.state.JournalState;
 import akkord.persistence.journal.state.Operation;
 import akkord.persistence.journal.state.Outcome;
 import akkord.persistence.journal.state.StateFile;
+import akkord.protocol.time.Stages;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -95,9 +96,7 @@ final class RemoteJournal implements JournalAccess {
                             + " has served instead in time (akkord.journal.write-timeout): "
                             + Failures.sentence(failure),
                     failure));
-        Executor later = CompletableFuture.delayedExecutor(backoffMillis, TimeUnit.MILLISECONDS);
-        return CompletableFuture.supplyAsync(() -> ask(request, next, asked), later)
-                .thenCompose(answer -> answer);
+        return Stages.later(tuning.retryBackoff(), () -> ask(request, next, asked));
     }
 
     /**

@@ -1,7 +1,7 @@
 package akkord.persistence.journal;
 
+import akkord.protocol.time.Stages;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
@@ -16,13 +16,8 @@ final class ScalaFutures {
         CompletableFuture<T> bare = new CompletableFuture<>();
         stage.whenComplete((value, failure) -> {
             if (failure == null) bare.complete(value);
-            else bare.completeExceptionally(causeOf(failure));
+            else bare.completeExceptionally(Stages.cause(failure));
         });
         return FutureConverters.asScala(bare);
-    }
-
-    private static Throwable causeOf(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 }

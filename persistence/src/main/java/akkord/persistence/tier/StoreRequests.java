@@ -1,6 +1,7 @@
 package akkord.persistence.tier;
 
 import akkord.persistence.store.StoreException;
+import akkord.protocol.time.Backoff;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,8 +17,7 @@ import java.util.function.Consumer;
 final class StoreRequests {
 
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final long PAUSE_MILLIS_MIN = 100;
-    private static final long PAUSE_MILLIS_MAX = 2_000;
+    private static final Backoff BACKOFF = new Backoff(100, 2_000);
 
     /** Bounds the results that wait in memory. */
     private static final int AHEAD_MAX = 64;
@@ -34,7 +34,7 @@ final class StoreRequests {
 
     <T, R> R one(T input, Step<T, R> step) throws IOException {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
-        for (long pause = PAUSE_MILLIS_MIN; ; pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
+        for (long pause = BACKOFF.minMillis(); ; pause = BACKOFF.after(pause)) {
             try {
                 return step.run(input);
             } catch (StoreException failed) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.time.Stages;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,7 +137,7 @@ public final class SchemaCache implements SchemaLookup {
     private static <T> CompletableFuture<Optional<T>> ifFound(CompletableFuture<T> request) {
         return request.handle((value, failure) -> {
             if (failure == null) return Optional.of(value);
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = Stages.cause(failure);
             if (!(cause instanceof SchemaException refused)) throw new CompletionException(cause);
             if (refused.error() != SchemaError.UNAVAILABLE) return Optional.empty();
             throw new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, refused.getMessage());

@@ -17,6 +17,7 @@ import akkord.protocol.group.GroupRequest;
 import akkord.protocol.group.GroupRevision;
 import akkord.protocol.group.TopicIdPartitions;
 import akkord.protocol.share.ShareReply.State;
+import akkord.protocol.time.Stages;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -245,8 +245,7 @@ public final class ShareOffsets {
     }
 
     private static Refusal refusal(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Stages.cause(failure);
         return cause instanceof RefusedException refused
                 ? refused.refusal()
                 : new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, String.valueOf(cause.getMessage()));

@@ -1,4 +1,4 @@
-/** A monotonic clock for deadlines, and the pacing of background work. Knows nothing else of Akkord. */
+/** A monotonic clock for deadlines, pauses and retries, and the pacing of background work. Knows nothing else of Akkord. */
 @NullMarked
 package akkord.protocol.time;
 

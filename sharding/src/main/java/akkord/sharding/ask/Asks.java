@@ -6,6 +6,7 @@ import akka.actor.typed.RecipientRef;
 import akka.actor.typed.javadsl.AskPattern;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -23,14 +24,17 @@ public final class Asks {
      */
     public static <C, R> CompletableFuture<R> ask(
             ActorSystem<?> system, RecipientRef<C> to, Duration atMost, Function<ActorRef<R>, ? extends C> command) {
+        return plain(AskPattern.<C, R>ask(to, command::apply, atMost, system.scheduler()));
+    }
+
+    static <R> CompletableFuture<R> plain(CompletionStage<R> ofScala) {
         CompletableFuture<R> answer = new CompletableFuture<>();
-        AskPattern.<C, R>ask(to, command::apply, atMost, system.scheduler())
-                .whenCompleteAsync(
-                        (reply, failure) -> {
-                            if (failure == null) answer.complete(reply);
-                            else answer.completeExceptionally(failure);
-                        },
-                        Runnable::run);
+        ofScala.whenCompleteAsync(
+                (reply, failure) -> {
+                    if (failure == null) answer.complete(reply);
+                    else answer.completeExceptionally(failure);
+                },
+                Runnable::run);
         return answer;
     }
 }

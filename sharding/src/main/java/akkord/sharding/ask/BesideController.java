@@ -85,16 +85,7 @@ public final class BesideController<C> {
         if (address.isEmpty())
             return CompletableFuture.failedFuture(
                     new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the cluster has no controller"));
-        // Akka's own stage would run each dependent step in the common pool.
-        CompletableFuture<R> reply = new CompletableFuture<>();
-        WellKnown.ask(system, address.get(), name, atMost, request)
-                .whenCompleteAsync(
-                        (answer, failure) -> {
-                            if (failure == null) reply.complete(answer);
-                            else reply.completeExceptionally(failure);
-                        },
-                        Runnable::run);
-        return reply;
+        return Asks.plain(WellKnown.ask(system, address.get(), name, atMost, request));
     }
 
     /** Returns the id of the controller's node, or a negative number if there is none. */

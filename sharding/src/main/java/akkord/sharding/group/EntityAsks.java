@@ -6,11 +6,11 @@ import akka.actor.typed.RecipientRef;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.LocalRequest;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.time.Stages;
 import akkord.sharding.ask.Asks;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
@@ -131,8 +131,7 @@ public final class EntityAsks {
     }
 
     private static boolean isTimeout(Throwable failure) {
-        return failure instanceof TimeoutException
-                || (failure instanceof CompletionException && failure.getCause() instanceof TimeoutException);
+        return Stages.cause(failure) instanceof TimeoutException;
     }
 
     /** Fails all pending and future requests, so that clients retry on another node and do not delay the shutdown. */

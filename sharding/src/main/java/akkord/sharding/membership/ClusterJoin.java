@@ -19,6 +19,7 @@ import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.time.Backoff;
 import akkord.sharding.membership.Handshake.Answer;
 import akkord.sharding.membership.Handshake.Hello;
 import akkord.sharding.membership.JoinPlan.Step;
@@ -343,8 +344,7 @@ public final class ClusterJoin {
     private Behavior<Command> logStatus(String how) {
         LOG.info("looking for the cluster: {}", how);
         timers.startSingleTimer(Tick.LOG_STATUS, logInterval);
-        Duration next = logInterval.multipliedBy(2);
-        logInterval = next.compareTo(LOG_INTERVAL_MAX) < 0 ? next : LOG_INTERVAL_MAX;
+        logInterval = Backoff.of(LOG_INTERVAL, LOG_INTERVAL_MAX).after(logInterval);
         return Behaviors.same();
     }
 

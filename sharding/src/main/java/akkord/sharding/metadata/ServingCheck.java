@@ -18,6 +18,7 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.time.Backoff;
 import akkord.sharding.ask.WellKnown;
 import akkord.sharding.settings.HostPort;
 import java.time.Duration;
@@ -49,8 +50,7 @@ public final class ServingCheck {
     private static final int TOPICS_PER_QUERY_MAX = 500;
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
-    private static final long FIRST_PAUSE_MILLIS = 2;
-    private static final long PAUSE_MILLIS_MAX = 64;
+    private static final Backoff BACKOFF = new Backoff(2, 64);
 
     /** Sends one query to a node. Completes with its response, or fails if there is none. */
     interface Transport {
@@ -113,7 +113,7 @@ public final class ServingCheck {
             if (image.nodes().size() < 2 || !FeatureLevel.allKnow(image.nodes().values(), Feature.SERVING_CHECK))
                 return CompletableFuture.completedFuture(null);
             Wait wait = new Wait(List.copyOf(topics), image, deadlineNanos);
-            wait.round(FIRST_PAUSE_MILLIS);
+            wait.round(BACKOFF.minMillis());
             return wait.done;
         });
     }
@@ -179,7 +179,7 @@ public final class ServingCheck {
                 done.completeExceptionally(new TimeoutException("not all new partitions serve yet"));
             else
                 CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, executor)
-                        .execute(() -> round(Math.min(PAUSE_MILLIS_MAX, pauseMillis * 2)));
+                        .execute(() -> round(BACKOFF.after(pauseMillis)));
         }
     }
 }

@@ -1,6 +1,7 @@
 package akkord.sharding.node;
 
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.time.Backoff;
 import akkord.sharding.data.DataFolderException;
 import akkord.sharding.membership.ClusterJoinException;
 import akkord.sharding.settings.NodeSettings;
@@ -22,10 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class LastingNode {
 
-    /** The initial backoff for a node that is removed repeatedly. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
+    /** The backoff for a node that is removed repeatedly. */
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
     /** A run of at least this length resets the backoff. */
     private static final Duration LASTING = Duration.ofMinutes(1);
@@ -105,7 +104,7 @@ public final class LastingNode {
                     return;
                 }
                 boolean lasted = System.nanoTime() - begunNanos > LASTING.toNanos();
-                pause = lasted ? Duration.ZERO : longer(pause);
+                pause = lasted ? Duration.ZERO : BACKOFF.after(pause);
                 LOG.warn(
                         "the cluster has removed {}, as they could not reach each other for too long: it joins anew{}",
                         who,
@@ -139,16 +138,11 @@ public final class LastingNode {
                     ended.complete(e.getMessage());
                     return null;
                 }
-                pause = longer(pause);
+                pause = BACKOFF.after(pause);
                 LOG.warn("{}; tried again in {} s", e.getMessage(), pause.toSeconds());
             }
         }
         return null;
-    }
-
-    private static Duration longer(Duration pause) {
-        Duration next = pause.isZero() ? PAUSE : pause.multipliedBy(2);
-        return next.compareTo(PAUSE_MAX) < 0 ? next : PAUSE_MAX;
     }
 
     private static boolean isRefused(Throwable failure) {

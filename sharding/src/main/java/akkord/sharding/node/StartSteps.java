@@ -1,8 +1,8 @@
 package akkord.sharding.node;
 
+import akkord.protocol.time.Stages;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -82,9 +82,7 @@ final class StartSteps {
 
     /** The failure's message, without the wrapper exceptions of futures. */
     static String reason(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof ExecutionException || cause instanceof CompletionException)
-                && cause.getCause() != null) cause = cause.getCause();
+        Throwable cause = Stages.cause(failure);
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 }

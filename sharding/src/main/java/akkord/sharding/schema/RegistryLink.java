@@ -19,6 +19,7 @@ import akkord.protocol.schema.SchemaMessage.Invalidated;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.schema.SchemaReply;
 import akkord.protocol.schema.SchemaRequest;
+import akkord.protocol.time.Stages;
 import akkord.sharding.ask.BesideController;
 import akkord.sharding.ask.BesideController.Node;
 import com.typesafe.config.Config;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
     /** After this, a request that may be repeated is sent again, because the controller may have moved. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final long RETRY_PAUSE_MILLIS = 100;
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private final Node node;
     private final Config config;
@@ -118,11 +118,10 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
         if (tooEarly.isPresent())
             return CompletableFuture.failedFuture(
                     new SchemaException(SchemaError.NOT_ENABLED, tooEarly.get().message()));
-        CompletableFuture<SchemaReply> reply = new CompletableFuture<>();
-        if (requests.incrementAndGet() <= requestsMax) attempt(request, System.nanoTime() + timeout.toNanos(), reply);
-        else
-            reply.complete(unavailable("this node has " + requestsMax + " requests to the schema registry in flight ("
-                    + SETTINGS + ".requests-max); try again"));
+        CompletableFuture<SchemaReply> reply = requests.incrementAndGet() <= requestsMax
+                ? sendWithRetries(request)
+                : CompletableFuture.completedFuture(unavailable("this node has " + requestsMax
+                        + " requests to the schema registry in flight (" + SETTINGS + ".requests-max); try again"));
         return reply.thenApply(answer -> {
             requests.decrementAndGet();
             if (answer instanceof SchemaReply.Refused refused)
@@ -131,21 +130,22 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
         });
     }
 
-    private void attempt(SchemaRequest request, long deadlineNanos, CompletableFuture<SchemaReply> result) {
-        send(request).whenComplete((reply, lost) -> {
-            boolean isFinal = lost == null
-                    && !(reply instanceof SchemaReply.Refused refused && refused.error() == SchemaError.UNAVAILABLE);
-            if (isFinal) result.complete(reply);
-            else if (!request.repeatable())
-                result.complete(
-                        unavailable("the schema registry did not confirm the change, which may have been made"));
-            else if (System.nanoTime() - deadlineNanos >= 0)
-                result.complete(unavailable("the schema registry did not answer within " + timeout.toMillis()
-                        + " ms; it needs a majority of the journal's voters"));
-            else
-                CompletableFuture.delayedExecutor(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(() -> attempt(request, deadlineNanos, result));
-        });
+    private CompletableFuture<SchemaReply> sendWithRetries(SchemaRequest request) {
+        Duration atMost = request.repeatable() ? timeout : Duration.ZERO;
+        return Stages.retry(() -> send(request), RegistryLink::isUnanswered, RETRY_PAUSE, atMost, Runnable::run)
+                .toCompletableFuture()
+                .handle((reply, lost) -> {
+                    if (!isUnanswered(reply, lost)) return reply;
+                    if (!request.repeatable())
+                        return unavailable("the schema registry did not confirm the change, which may have been made");
+                    return unavailable("the schema registry did not answer within " + timeout.toMillis()
+                            + " ms; it needs a majority of the journal's voters");
+                });
+    }
+
+    private static boolean isUnanswered(@Nullable SchemaReply reply, @Nullable Throwable lost) {
+        return lost != null
+                || (reply instanceof SchemaReply.Refused refused && refused.error() == SchemaError.UNAVAILABLE);
     }
 
     private CompletableFuture<SchemaReply> send(SchemaRequest request) {

@@ -11,6 +11,7 @@ import akkord.actors.partition.core.ReplicaEvent.Replicated;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.PartitionView.Role;
+import akkord.protocol.time.Backoff;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * The log is truncated to a prefix of the leader's before anything is appended.
  */
 final class FollowerState {
-
-    /** Prevents overflow of the backoff, which reaches its maximum much earlier. */
-    private static final int DOUBLINGS_MAX = 30;
 
     private final int nodeId;
     private final Durability durability;
@@ -168,9 +166,8 @@ final class FollowerState {
     void failed(FetchPosition position, long nowMillis) {
         if (!awaits(position)) return;
         awaited = null;
-        long pauseMillis = times.followRetryMillisMin() << Math.min(failures, DOUBLINGS_MAX);
-        failures++;
-        notBeforeMillis = nowMillis + Math.max(1, Math.min(pauseMillis, times.followRetryMillisMax()));
+        Backoff backoff = new Backoff(times.followRetryMillisMin(), times.followRetryMillisMax());
+        notBeforeMillis = nowMillis + backoff.afterFailures(++failures);
     }
 
     /**

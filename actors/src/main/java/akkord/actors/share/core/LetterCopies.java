@@ -2,6 +2,7 @@ package akkord.actors.share.core;
 
 import akkord.actors.share.core.ShareEffect.CopyLetters;
 import akkord.actors.share.core.ShareEvent.LettersDone;
+import akkord.protocol.time.Backoff;
 import java.util.function.Supplier;
 
 /**
@@ -45,7 +46,7 @@ final class LetterCopies {
         }
         if (!isStuck) return;
         LetterLimits at = limits.get().letters();
-        pauseMillis = Math.min(at.retryMaxMillis(), Math.max(at.retryMinMillis(), 2 * pauseMillis));
+        pauseMillis = new Backoff(at.retryMinMillis(), at.retryMaxMillis()).after(pauseMillis);
         notBeforeMillis = now + pauseMillis;
     }
 

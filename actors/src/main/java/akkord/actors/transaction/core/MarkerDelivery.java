@@ -6,6 +6,7 @@ import akkord.actors.transaction.core.TransactionEvent.Completed;
 import akkord.actors.transaction.core.TransactionLimits.MarkerPace;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.time.Backoff;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -79,7 +80,7 @@ final class MarkerDelivery {
     private void sendSoon(Refusal why, long now) {
         if (now + pauseMillis < againAtMillis) {
             againAtMillis = now + pauseMillis;
-            pauseMillis = Math.min(2 * pauseMillis, pace.retryMaxMillis());
+            pauseMillis = new Backoff(pace.retryMinMillis(), pace.retryMaxMillis()).after(pauseMillis);
         }
         if (hangReported || now - beganAtMillis < pace.hangsMillis()) return;
         hangReported = true;

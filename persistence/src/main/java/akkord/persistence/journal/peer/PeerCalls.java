@@ -5,6 +5,7 @@ import akka.actor.ActorSelection;
 import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.RootActorPath;
+import akkord.protocol.time.Stages;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -104,9 +105,7 @@ public final class PeerCalls implements AutoCloseable {
 
     /** Delays the failure, since Raft retries at once and would do so a hundred times a second. */
     private CompletableFuture<byte[]> failedLater(String why) {
-        Executor later =
-                CompletableFuture.delayedExecutor(tuning.unknownAddressDelay().toMillis(), TimeUnit.MILLISECONDS);
-        return CompletableFuture.supplyAsync(() -> failed(why), later).thenCompose(failure -> failure);
+        return Stages.later(tuning.unknownAddressDelay(), () -> failed(why));
     }
 
     /**

@@ -1,5 +1,6 @@
 package akkord.sharding.backup;
 
+import akkord.protocol.time.Backoff;
 import akkord.sharding.client.ServerRefusedException;
 import io.grpc.Status;
 import java.io.IOException;
@@ -10,8 +11,7 @@ import java.util.concurrent.TimeUnit;
 final class Retries {
 
     private static final Duration AT_MOST = Duration.ofMinutes(2);
-    private static final long PAUSE_MILLIS_MIN = 200;
-    private static final long PAUSE_MILLIS_MAX = 10_000;
+    private static final Backoff BACKOFF = new Backoff(200, 10_000);
 
     private Retries() {}
 
@@ -30,7 +30,7 @@ final class Retries {
 
     static <T> T of(Step<T> step) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + AT_MOST.toNanos();
-        for (long pause = PAUSE_MILLIS_MIN; ; pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
+        for (long pause = BACKOFF.minMillis(); ; pause = BACKOFF.after(pause)) {
             try {
                 return step.run();
             } catch (ServerRefusedException | NotNowException failed) {

@@ -19,6 +19,7 @@ import akkord.protocol.services.mirror.core.PartitionMirror;
 import akkord.protocol.services.mirror.core.SourceRead;
 import akkord.protocol.services.mirror.source.SourceResult;
 import akkord.protocol.services.mirror.source.SourceTopic;
+import akkord.protocol.time.Backoff;
 import akkord.protocol.time.SteadyTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -209,7 +210,7 @@ final class PartitionFeed {
     private void backOff(String reason) {
         problem = reason;
         notBeforeMillis = SteadyTime.millis() + retryMillis;
-        retryMillis = Math.min(2 * retryMillis, context.settings().retryMillis());
+        retryMillis = new Backoff(RETRY_MILLIS_MIN, context.settings().retryMillis()).after(retryMillis);
     }
 
     private void recovered() {

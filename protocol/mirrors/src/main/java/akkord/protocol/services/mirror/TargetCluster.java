@@ -19,6 +19,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.util.HashMap;
@@ -59,7 +60,7 @@ final class TargetCluster {
         } catch (InterruptedException stopping) {
             throw interrupted();
         } catch (ExecutionException | TimeoutException failed) {
-            Throwable cause = GrpcStatuses.cause(failed);
+            Throwable cause = Stages.cause(failed);
             throw cause instanceof RuntimeException unchecked
                     ? unchecked
                     : new RefusedException(GrpcStatuses.refusal(cause));

@@ -8,7 +8,7 @@ import akkord.protocol.security.authentication.AuthenticationException;
 import akkord.protocol.security.authentication.Identity;
 import akkord.protocol.security.listener.ListenerSecurity;
 import akkord.protocol.security.sasl.SaslExchange;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import com.google.common.hash.Hashing;
 import io.grpc.Status;
 import java.util.Objects;
@@ -75,14 +75,14 @@ public final class Logins {
     }
 
     private static RuntimeException logged(LoginRequest request, Throwable failure) {
-        if (GrpcStatuses.cause(failure) instanceof AuthenticationException refused)
+        if (Stages.cause(failure) instanceof AuthenticationException refused)
             LOG.info("refusing the login of {}: {}", request.address().getHostAddress(), refused.reason());
         return refusal(failure);
     }
 
     /** Converts a failure of {@link #check} to UNAUTHENTICATED, or to UNAVAILABLE if the client may try again. */
     public static RuntimeException refusal(Throwable failure) {
-        Throwable cause = GrpcStatuses.cause(failure);
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof RejectedExecutionException)
             return Status.UNAVAILABLE.withDescription(cause.getMessage()).asRuntimeException();
         if (cause instanceof AuthenticationException)

@@ -22,7 +22,7 @@ import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionView;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -123,7 +123,7 @@ final class RestoredBatches {
                 .completionTimeout(COMMIT_WITHIN.plusSeconds(5))
                 .runWith(Sink.head(), system)
                 .exceptionally(failure -> {
-                    if (GrpcStatuses.cause(failure) instanceof StatusRuntimeException refused) throw refused;
+                    if (Stages.cause(failure) instanceof StatusRuntimeException refused) throw refused;
                     throw new RefusedException(
                             ErrorCode.LEADER_NOT_AVAILABLE, "node " + leader.id() + " does not answer");
                 });

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.producer.WriteLine;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +105,7 @@ public final class Appender<S> {
             for (Write<S> write : failure == null ? batch : failed(partition, batch, failure)) {
                 end += write.records.size();
                 write.callback.completed(
-                        firstOffset < 0 ? -1 : end - 1, failure == null ? null : GrpcStatuses.cause(failure));
+                        firstOffset < 0 ? -1 : end - 1, failure == null ? null : Stages.cause(failure));
             }
         } finally {
             writeNext(partition);

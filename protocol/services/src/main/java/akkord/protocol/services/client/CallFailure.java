@@ -5,6 +5,7 @@ import akkord.protocol.domain.Reason;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import com.google.common.base.Enums;
 import io.grpc.Status;
 import java.util.Objects;
@@ -32,7 +33,7 @@ public final class CallFailure extends RuntimeException {
 
     /** Converts any exception of a service. A fault of the node is logged, and the client gets a general message. */
     public static CallFailure of(Throwable failure) {
-        Throwable cause = GrpcStatuses.cause(failure);
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof CallFailure known) return known;
         Status status = GrpcStatuses.of(cause);
         return new CallFailure(

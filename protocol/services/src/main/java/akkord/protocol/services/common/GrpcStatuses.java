@@ -9,6 +9,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
+import akkord.protocol.time.Stages;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -202,9 +203,6 @@ public final class GrpcStatuses {
 
     /** Unwraps {@link CompletionException} and {@link ExecutionException}. */
     public static Throwable cause(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) cause = cause.getCause();
-        return cause;
+        return Stages.cause(failure);
     }
 }

@@ -8,10 +8,10 @@ import akkord.protocol.grpc.v1.Acks;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.metadata.TopicImage;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.ShareKey;
+import akkord.protocol.time.Stages;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -96,7 +96,7 @@ public final class DeadLetterCopy implements DeadLetters {
     }
 
     private static Refusal refusal(Throwable failure) {
-        Throwable cause = GrpcStatuses.cause(failure);
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof RefusedException refused) return refused.refusal();
         if (cause instanceof TimeoutException)
             return new Refusal(

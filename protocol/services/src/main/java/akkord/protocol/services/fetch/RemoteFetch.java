@@ -26,6 +26,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -176,7 +177,7 @@ public final class RemoteFetch implements Fetch {
      */
     private Source<FetchResponse, NotUsed> retrySeparately(Part part, Throwable failure) {
         boolean isOne = part.request().getPartitionsCount() == 1;
-        if (isOne || why(GrpcStatuses.cause(failure)).code() == ErrorCode.LEADER_NOT_AVAILABLE)
+        if (isOne || why(Stages.cause(failure)).code() == ErrorCode.LEADER_NOT_AVAILABLE)
             return Source.single(refused(part.request(), failure));
         Source<FetchResponse, NotUsed> all = Source.empty();
         for (PartitionFetch partition : part.request().getPartitionsList()) {
@@ -256,7 +257,7 @@ public final class RemoteFetch implements Fetch {
 
     /** The partition error that a client gets when the call to the leader failed. */
     public static Failure failure(Throwable failure) {
-        return GrpcStatuses.failure(why(GrpcStatuses.cause(failure)));
+        return GrpcStatuses.failure(why(Stages.cause(failure)));
     }
 
     private static Refusal why(Throwable failure) {

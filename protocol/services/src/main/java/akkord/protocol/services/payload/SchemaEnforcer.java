@@ -15,6 +15,7 @@ import akkord.protocol.partition.AppendResult.RecordFault;
 import akkord.protocol.partition.BatchValidator;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,7 +66,7 @@ public final class SchemaEnforcer implements BatchValidator {
 
     /** Kafka's producers do not all retry COORDINATOR_NOT_AVAILABLE, so Kafka answers them with this code instead. */
     private static Refusal refusal(Throwable failure) {
-        Throwable cause = GrpcStatuses.cause(failure);
+        Throwable cause = Stages.cause(failure);
         boolean isAway = cause instanceof SchemaException
                 || (cause instanceof RefusedException refused
                         && refused.refusal().code() == ErrorCode.COORDINATOR_NOT_AVAILABLE);

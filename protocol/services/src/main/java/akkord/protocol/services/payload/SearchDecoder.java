@@ -5,7 +5,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.grpc.v1.DecodedPayload;
 import akkord.protocol.schemas.JsonStyle;
 import akkord.protocol.search.DecodedForms;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import com.google.protobuf.ByteString;
 import java.util.HashSet;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class SearchDecoder implements DecodedForms {
             return decoded.hasJson() ? decoded.getJsonBytes() : null;
         } catch (CompletionException away) {
             stopped.add(decoder);
-            notDecodedReason = String.valueOf(GrpcStatuses.cause(away).getMessage());
+            notDecodedReason = String.valueOf(Stages.cause(away).getMessage());
             return null;
         }
     }

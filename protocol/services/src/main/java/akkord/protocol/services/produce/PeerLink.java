@@ -14,7 +14,7 @@ import akkord.protocol.grpc.v1.BatchesAppended;
 import akkord.protocol.grpc.v1.PeersClient;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.access.PeerPorts;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ final class PeerLink {
 
     private static boolean isUnknownThere(@Nullable Throwable failure) {
         return failure != null
-                && GrpcStatuses.cause(failure) instanceof StatusRuntimeException refused
+                && Stages.cause(failure) instanceof StatusRuntimeException refused
                 && refused.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
     }
 

@@ -9,8 +9,8 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.AppendResult.NotAppended;
 import akkord.protocol.services.access.PeerPorts;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
+import akkord.protocol.time.Stages;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -65,7 +65,7 @@ final class RemoteProduce {
         });
         answer.whenComplete((result, failure) -> replaced.complete(false));
         link(leader).send(passed);
-        return answer.exceptionally(lost -> new NotAppended(refusal(leader, passed, GrpcStatuses.cause(lost))));
+        return answer.exceptionally(lost -> new NotAppended(refusal(leader, passed, Stages.cause(lost))));
     }
 
     private static Refusal refusal(NodeImage leader, ForwardedBatches passed, Throwable lost) {

@@ -14,7 +14,7 @@ import akkord.protocol.schema.SubjectConfig;
 import akkord.protocol.schema.SubjectNames;
 import akkord.protocol.schema.SubjectVersion;
 import akkord.protocol.schema.VersionEntry;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,8 +84,8 @@ final class Imports {
                         ? candidate.content(false)
                         : candidate.content(false).withGuid(RegistryMessages.guid(in.getGuid())))
                 .exceptionally(failure -> {
-                    if (!(GrpcStatuses.cause(failure) instanceof SchemaException refused))
-                        throw new CompletionException(GrpcStatuses.cause(failure));
+                    if (!(Stages.cause(failure) instanceof SchemaException refused))
+                        throw new CompletionException(Stages.cause(failure));
                     throw new SchemaException(
                             refused.error(),
                             "version " + in.getVersion() + " of subject \"" + in.getSubject() + "\": "

@@ -2,7 +2,7 @@ package akkord.protocol.services.registry;
 
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaException;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +21,7 @@ final class Refusals {
     /** The reply, or the result of {@code otherwise} if the subject, version or schema does not exist. */
     static <T> CompletableFuture<T> ifFound(CompletableFuture<T> reply, Function<SchemaException, T> otherwise) {
         return reply.exceptionally(failure -> {
-            Throwable cause = GrpcStatuses.cause(failure);
+            Throwable cause = Stages.cause(failure);
             if (cause instanceof SchemaException refused && NOT_FOUND.contains(refused.error()))
                 return otherwise.apply(refused);
             throw new CompletionException(cause);

@@ -4,16 +4,16 @@ import akka.actor.typed.ActorRef;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.time.SteadyTime;
+import akkord.protocol.time.Stages;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionPhase;
 import akkord.protocol.transaction.TransactionReply;
-import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,42 +38,35 @@ final class CoordinatorCalls {
 
     /** Retries any idempotent request on CONCURRENT_TRANSACTIONS, up to a deadline. */
     <R> CompletionStage<R> withRetries(Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why) {
-        return withRetries(
-                question, why, SteadyTime.millis() + settings.busyMax().toMillis());
-    }
-
-    private <R> CompletionStage<R> withRetries(
-            Supplier<CompletionStage<R>> question, Function<R, @Nullable Refusal> why, long deadlineMillis) {
-        return question.get().thenCompose(answer -> {
+        Predicate<R> isBusy = answer -> {
             Refusal refusal = why.apply(answer);
-            if (refusal == null) return CompletableFuture.completedFuture(answer);
-            if (refusal.code() != ErrorCode.CONCURRENT_TRANSACTIONS || SteadyTime.millis() >= deadlineMillis)
-                return CompletableFuture.failedFuture(new RefusedException(refusal));
-            return later(() -> withRetries(question, why, deadlineMillis));
+            return refusal != null && refusal.code() == ErrorCode.CONCURRENT_TRANSACTIONS;
+        };
+        return repeatWhile(isBusy, question, settings.busyMax()).thenApply(answer -> {
+            Refusal refusal = why.apply(answer);
+            if (refusal != null) throw new RefusedException(refusal);
+            return answer;
         });
     }
 
     /** Completes when the last transaction's outcome has reached all participants, or on a timeout or failure. */
     CompletionStage<Void> readable(String transactionalId) {
-        long deadlineMillis = SteadyTime.millis() + settings.readableWithin().toMillis();
-        return readable(transactionalId, deadlineMillis).exceptionally(unknown -> null);
+        Supplier<CompletionStage<TransactionReply.Described>> describe =
+                () -> coordinators.ask(transactionalId, TransactionCommand.Describe::new);
+        return repeatWhile(
+                        now -> now.phase() == TransactionPhase.PREPARE_COMMIT
+                                || now.phase() == TransactionPhase.PREPARE_ABORT,
+                        describe,
+                        settings.readableWithin())
+                .handle((ended, unknown) -> null);
     }
 
-    private CompletionStage<Void> readable(String transactionalId, long deadlineMillis) {
-        return coordinators
-                .<TransactionReply.Described>ask(transactionalId, TransactionCommand.Describe::new)
-                .thenCompose(described -> {
-                    TransactionPhase phase = described.phase();
-                    boolean hasEnded =
-                            phase != TransactionPhase.PREPARE_COMMIT && phase != TransactionPhase.PREPARE_ABORT;
-                    return hasEnded || SteadyTime.millis() >= deadlineMillis
-                            ? CompletableFuture.completedFuture(null)
-                            : later(() -> readable(transactionalId, deadlineMillis));
-                });
-    }
-
-    private <R> CompletionStage<R> later(Supplier<CompletionStage<R>> again) {
-        Executor pause = CompletableFuture.delayedExecutor(settings.retryAfter().toMillis(), TimeUnit.MILLISECONDS);
-        return CompletableFuture.supplyAsync(again, pause).thenCompose(answer -> answer);
+    private <R> CompletionStage<R> repeatWhile(Predicate<R> waits, Supplier<CompletionStage<R>> ask, Duration atMost) {
+        return Stages.retry(
+                ask,
+                (answer, failure) -> failure == null && waits.test(answer),
+                settings.retryAfter(),
+                atMost,
+                ForkJoinPool.commonPool());
     }
 }

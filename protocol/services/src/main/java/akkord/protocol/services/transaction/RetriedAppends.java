@@ -5,6 +5,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.AppendResult.NotAppended;
+import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -12,7 +13,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,10 +69,7 @@ public final class RetriedAppends {
                     ? CompletableFuture.completedFuture(behind(missing))
                     : again(deadlineMillis, write));
         if (SteadyTime.millis() + pause.toMillis() >= deadlineMillis) return CompletableFuture.completedFuture(answer);
-        return CompletableFuture.supplyAsync(
-                        () -> again(deadlineMillis, write),
-                        CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS))
-                .thenCompose(next -> next);
+        return Stages.later(pause, () -> again(deadlineMillis, write));
     }
 
     private CompletableFuture<AppendResult> again(

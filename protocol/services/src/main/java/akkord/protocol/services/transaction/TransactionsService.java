@@ -29,7 +29,7 @@ import akkord.protocol.grpc.v1.ListTransactionsResponse;
 import akkord.protocol.grpc.v1.Transaction;
 import akkord.protocol.grpc.v1.TransactionSummary;
 import akkord.protocol.grpc.v1.Transactions;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionListing;
 import akkord.protocol.transaction.TransactionPhase;
@@ -143,7 +143,7 @@ public final class TransactionsService implements Transactions {
 
     /** Explains UNKNOWN_MEMBER_ID, which the coordinator also returns for a group that does not exist. */
     private <R> CompletionStage<R> explained(Throwable failure, String group, boolean isMember) {
-        Throwable cause = GrpcStatuses.cause(failure);
+        Throwable cause = Stages.cause(failure);
         boolean isUnknown =
                 cause instanceof RefusedException refused && refused.refusal().code() == ErrorCode.UNKNOWN_MEMBER_ID;
         if (!isUnknown) return CompletableFuture.failedFuture(cause);

@@ -14,7 +14,7 @@ import akkord.protocol.services.access.Login;
 import akkord.protocol.services.access.LoginRequest;
 import akkord.protocol.services.access.Logins;
 import akkord.protocol.services.access.PeerPorts;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -119,7 +119,7 @@ final class RequestLogins {
     }
 
     private static RuntimeException refusal(PortConnection connection, Throwable failure) {
-        if (GrpcStatuses.cause(failure) instanceof AuthenticationException refused
+        if (Stages.cause(failure) instanceof AuthenticationException refused
                 && connection.isNewRefusal(refused.reason()))
             LOG.info(
                     "refusing a call of {} at the gRPC port: {}",

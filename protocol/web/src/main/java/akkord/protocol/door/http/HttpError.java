@@ -10,7 +10,7 @@ import akkord.protocol.door.grpc.port.PortStatuses;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.schema.SchemaException;
 import akkord.protocol.services.client.CallFailure;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public final class HttpError extends RuntimeException {
 
     /** Converts any exception of a handler or a service; a fault of the node is logged. */
     public static HttpError of(Throwable failure) {
-        Throwable cause = GrpcStatuses.cause(failure);
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof HttpError known) return known;
         if (cause instanceof SchemaException refused)
             return new HttpError(refused.error().code(), refused.getMessage());

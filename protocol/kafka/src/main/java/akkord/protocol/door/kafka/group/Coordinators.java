@@ -9,10 +9,10 @@ import akkord.protocol.group.GroupName;
 import akkord.protocol.group.GroupReply;
 import akkord.protocol.group.GroupType;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.time.Stages;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionReply;
 import java.util.Arrays;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +69,7 @@ public final class Coordinators {
 
     /** The error code for a failed request to a coordinator, which usually makes clients look it up again. */
     public static short code(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Stages.cause(failure);
         return cause instanceof RefusedException refused
                 ? refused.refusal().code().number()
                 : Errors.UNKNOWN_SERVER_ERROR.code();

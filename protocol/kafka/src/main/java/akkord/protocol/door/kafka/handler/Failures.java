@@ -3,7 +3,7 @@ package akkord.protocol.door.kafka.handler;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
-import java.util.concurrent.CompletionException;
+import akkord.protocol.time.Stages;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -14,8 +14,7 @@ public final class Failures {
 
     /** The refusal that the failure of a stage stands for. */
     public static Refusal refusal(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof RefusedException refused) return refused.refusal();
         if (cause instanceof TimeoutException)
             return new Refusal(

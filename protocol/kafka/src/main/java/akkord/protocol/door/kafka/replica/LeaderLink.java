@@ -4,6 +4,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.door.kafka.peer.PeerChannel;
 import akkord.protocol.door.kafka.replica.FollowedPartition.Stage;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.time.Backoff;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCounted;
 import java.net.InetAddress;
@@ -272,9 +273,7 @@ final class LeaderLink implements PeerChannel.Listener {
     }
 
     private long pauseMillis(int failuresInRow) {
-        long first = Math.max(1, settings.pauseMin().toMillis());
-        long longer = first << Math.min(failuresInRow - 1, 16);
-        return Math.min(longer, Math.max(1, settings.pauseMax().toMillis()));
+        return Backoff.of(settings.pauseMin(), settings.pauseMax()).afterFailures(failuresInRow);
     }
 
     private void connect() {

@@ -4,6 +4,7 @@ import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.time.Backoff;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.Collection;
@@ -63,7 +64,7 @@ final class TopicReadiness {
             ready.complete(null);
             return;
         }
-        long next = Math.min(POLL_MILLIS_MAX, pauseMillis * 2);
+        long next = new Backoff(1, POLL_MILLIS_MAX).after(pauseMillis);
         try {
             timer.schedule(() -> poll(topics, timer, deadlineNanos, next, ready), pauseMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException stopped) {

@@ -17,12 +17,12 @@ import akkord.protocol.services.client.Client;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.queue.durable.CommitWork;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
+import akkord.protocol.time.Stages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -67,7 +67,6 @@ public record ExchangeContext(
     }
 
     CompletableFuture<Void> after(Duration pause) {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS, executor()));
+        return Stages.after(pause, executor());
     }
 }

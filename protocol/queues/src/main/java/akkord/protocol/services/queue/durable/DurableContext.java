@@ -11,10 +11,10 @@ import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.topic.TopicCreation;
+import akkord.protocol.time.Stages;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -41,7 +41,6 @@ public record DurableContext(
         DurableSettings settings) {
 
     CompletableFuture<Void> after(Duration pause) {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS, executor));
+        return Stages.after(pause, executor);
     }
 }

@@ -13,6 +13,7 @@ import akkord.protocol.queue.keeper.KeeperReply.Position;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.queue.keeper.LogReport;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Backoff;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +32,7 @@ final class LogReporter {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogReporter.class);
 
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
-    private static final Duration PAUSE_MIN = Duration.ofMillis(5);
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(5), Duration.ofSeconds(2));
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final DurableContext context;
@@ -46,7 +46,7 @@ final class LogReporter {
     private long reportedMillis;
     private long trimmedMillis = SteadyTime.millis();
     private long nextWarningMillis = Long.MIN_VALUE;
-    private Duration pause = PAUSE_MIN;
+    private Duration pause = Duration.ZERO;
 
     LogReporter(DurableContext context, StoredQueue queue) {
         this.context = context;
@@ -110,7 +110,7 @@ final class LogReporter {
                 .ask(queue.id(), new KeeperRequest.Report(report))
                 .thenAccept(reply -> {
                     keeper = (Position) reply;
-                    pause = PAUSE_MIN;
+                    pause = Duration.ZERO;
                 });
     }
 
@@ -145,9 +145,8 @@ final class LogReporter {
     }
 
     private CompletionStage<Void> backOff() {
-        Duration present = pause;
-        pause = present.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? present.multipliedBy(2) : PAUSE_MAX;
-        return context.after(present);
+        pause = BACKOFF.after(pause);
+        return context.after(pause);
     }
 
     private long intervalMillis() {

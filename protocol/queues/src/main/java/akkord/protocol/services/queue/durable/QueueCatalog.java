@@ -14,7 +14,7 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +106,7 @@ final class QueueCatalog {
     private CompletionStage<StoredQueue> create(QueueConfig queue) {
         String topic = QueueName.topic(queue.name());
         return create(queue, topic).exceptionallyCompose(failure -> {
-            boolean collides = GrpcStatuses.cause(failure) instanceof RefusedException refused
+            boolean collides = Stages.cause(failure) instanceof RefusedException refused
                     && refused.refusal().code() == ErrorCode.INVALID_TOPIC_EXCEPTION
                     && TopicName.refusal(topic).isEmpty();
             return collides ? create(queue, QueueName.mapped(queue.name())) : CompletableFuture.failedFuture(failure);

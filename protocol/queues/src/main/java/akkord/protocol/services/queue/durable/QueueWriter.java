@@ -14,9 +14,9 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.Appender.Write;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.services.queue.QueueMessage;
+import akkord.protocol.time.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +90,7 @@ final class QueueWriter {
 
     /** Whether the topic has refused a write for the size or content of a message. It has then stored nothing. */
     static boolean isCausedByMessage(Throwable failure) {
-        return GrpcStatuses.cause(failure) instanceof RefusedException refused
+        return Stages.cause(failure) instanceof RefusedException refused
                 && (refused.refusal().code() == ErrorCode.INVALID_RECORD
                         || refused.refusal().code() == ErrorCode.MESSAGE_TOO_LARGE);
     }

@@ -7,9 +7,10 @@ import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.time.Stages;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** The rights and quotas of one client. The rights to a queue are those to the topic {@link QueueName#topic}. */
@@ -46,8 +47,7 @@ public record QueueGuard(Login login, GuardContext context) {
     }
 
     CompletionStage<Void> after(long nanos) {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, context.executor()));
+        return Stages.after(Duration.ofNanos(nanos), context.executor());
     }
 
     public static Resource resource(String queue) {

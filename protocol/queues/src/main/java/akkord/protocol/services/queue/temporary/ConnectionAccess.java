@@ -13,7 +13,6 @@ import akkord.protocol.grpc.v1.QueueFrame.Kind;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.queue.QueueOptions;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryListener;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -25,6 +24,7 @@ import akkord.protocol.services.queue.Subscription;
 import akkord.protocol.services.queue.proto.QueueProtos;
 import akkord.protocol.services.queue.temporary.QueueRoutes.Target;
 import akkord.protocol.services.queue.temporary.core.MemoryQueue;
+import akkord.protocol.time.Stages;
 import com.google.common.base.Suppliers;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -145,7 +145,7 @@ final class ConnectionAccess implements Queues {
      * other destinations would get copies without end.
      */
     private static Throwable asFullIfUsedUp(String name, Throwable failure) {
-        return GrpcStatuses.cause(failure) instanceof RefusedException refused
+        return Stages.cause(failure) instanceof RefusedException refused
                         && refused.refusal().condition() == Condition.QUEUE_MEMORY_USED_UP
                 ? new RefusedException(
                         Condition.QUEUE_OUT_OF_MEMORY,

@@ -16,11 +16,11 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.services.access.PeerPorts;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.temporary.QueueNode.Channel;
+import akkord.protocol.time.Stages;
 import com.google.common.util.concurrent.MoreExecutors;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +128,7 @@ final class NodeEnvironment implements QueueNode.Environment {
             opposite.close(
                     failure == null
                             ? "the stream has ended"
-                            : String.valueOf(GrpcStatuses.cause(failure).getMessage()));
+                            : String.valueOf(Stages.cause(failure).getMessage()));
         });
         opposite.closed().thenAccept(cause -> {
             reading.shutdown();

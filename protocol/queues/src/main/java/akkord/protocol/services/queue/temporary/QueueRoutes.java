@@ -4,8 +4,8 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.QueueFrame;
 import akkord.protocol.metadata.NodeStatus;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.queue.temporary.NameLookup.Location;
+import akkord.protocol.time.Stages;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -127,7 +127,7 @@ final class QueueRoutes {
 
     static boolean isUnknownQueue(@Nullable Throwable failure) {
         return failure != null
-                && GrpcStatuses.cause(failure) instanceof RefusedException refused
+                && Stages.cause(failure) instanceof RefusedException refused
                 && refused.refusal().code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     }
 

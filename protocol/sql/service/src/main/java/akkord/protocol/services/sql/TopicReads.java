@@ -33,8 +33,8 @@ import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.sql.process.EngineCalls;
+import akkord.protocol.time.Stages;
 import com.google.common.cache.Cache;
 import com.google.protobuf.Message;
 import io.grpc.Status;
@@ -76,7 +76,7 @@ final class TopicReads implements EngineCalls {
         else
             completedFuture(call).thenCompose(this::result).whenComplete((message, failure) -> {
                 // The statement has closed the query.
-                if (failure != null && GrpcStatuses.cause(failure) instanceof StreamDetachedException) return;
+                if (failure != null && Stages.cause(failure) instanceof StreamDetachedException) return;
                 CallResult.Builder result = CallResult.newBuilder().setId(call.getId());
                 if (failure != null) result.setFailure(failure(CallFailure.of(failure)));
                 else if (message.isEmpty()) result.setEnd(true);

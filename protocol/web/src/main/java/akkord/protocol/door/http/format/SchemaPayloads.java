@@ -21,7 +21,7 @@ import akkord.protocol.schema.SchemaException;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.client.HeldRecords;
 import akkord.protocol.services.client.PostedRecord;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -139,7 +139,7 @@ public record SchemaPayloads(CallerServices services) {
 
     /** The registry's own codes mean other things to the REST Proxy's clients. */
     private static HttpError error(Throwable failure) {
-        if (!(GrpcStatuses.cause(failure) instanceof SchemaException refused)
+        if (!(Stages.cause(failure) instanceof SchemaException refused)
                 || refused.error() == SchemaError.UNAVAILABLE
                 || refused.error() == SchemaError.NOT_ENABLED) return HttpError.of(failure);
         return new HttpError(

@@ -3,7 +3,7 @@ package akkord.protocol.door.amqp.v091.channel;
 import akkord.protocol.door.amqp.v091.frame.AmqpException;
 import akkord.protocol.door.amqp.v091.frame.ReplyCode;
 import akkord.protocol.services.client.BrokerFailure;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ public final class Failures {
 
     /** A failure that may pass closes the connection, because that makes clients reconnect and declare again. */
     public static AmqpException of(Throwable failure) {
-        if (GrpcStatuses.cause(failure) instanceof AmqpException own) return own;
+        if (Stages.cause(failure) instanceof AmqpException own) return own;
         return of(BrokerFailure.of(failure));
     }
 

@@ -1,7 +1,7 @@
 package akkord.protocol.door.amqp.v10.codec;
 
 import akkord.protocol.services.client.BrokerFailure;
-import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import com.google.protobuf.ByteString;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
@@ -41,7 +41,7 @@ public final class AmqpException extends RuntimeException {
 
     /** Converts any failure of a service. */
     public static AmqpException of(Throwable failure) {
-        if (GrpcStatuses.cause(failure) instanceof AmqpException own) return own;
+        if (Stages.cause(failure) instanceof AmqpException own) return own;
         BrokerFailure broker = BrokerFailure.of(failure);
         Symbol condition =
                 switch (broker.kind()) {

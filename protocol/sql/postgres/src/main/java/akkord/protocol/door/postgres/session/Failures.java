@@ -1,9 +1,9 @@
 package akkord.protocol.door.postgres.session;
 
 import akkord.protocol.services.client.CallFailure;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
+import akkord.protocol.time.Stages;
 
 /** Gives any exception a SQLSTATE. */
 public final class Failures {
@@ -12,7 +12,7 @@ public final class Failures {
 
     /** A fault of the node is logged, and the client gets a general message. */
     public static SqlFailure of(Throwable failure) {
-        if (GrpcStatuses.cause(failure) instanceof SqlFailure known) return known;
+        if (Stages.cause(failure) instanceof SqlFailure known) return known;
         CallFailure call = CallFailure.of(failure);
         SqlState state =
                 switch (call.code()) {

@@ -3,9 +3,9 @@ package akkord.protocol.services.sql.process;
 import akkord.protocol.grpc.v1.SqlError;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.services.client.CallFailure;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
+import akkord.protocol.time.Stages;
 
 /** Converts a failure to the last response of its statement. */
 public final class SqlErrors {
@@ -24,7 +24,7 @@ public final class SqlErrors {
 
     /** Converts the failure of a call of one of the node's services. */
     public static SqlFailure of(Throwable failure) {
-        if (GrpcStatuses.cause(failure) instanceof SqlFailure known) return known;
+        if (Stages.cause(failure) instanceof SqlFailure known) return known;
         CallFailure call = CallFailure.of(failure);
         SqlState state =
                 switch (call.code()) {

@@ -1,0 +1,59 @@
+package akkord.protocol.time;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+
+/** Delays, retries and unwraps completion stages. No thread waits meanwhile. */
+public final class Stages {
+
+    private Stages() {}
+
+    /** Returns a stage that completes on {@code executor} after the pause. */
+    public static CompletableFuture<Void> after(Duration pause, Executor executor) {
+        return CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS, executor));
+    }
+
+    /** Starts {@code step} after the pause, on the JDK's default executor. */
+    public static <T> CompletableFuture<T> later(Duration pause, Supplier<? extends CompletionStage<T>> step) {
+        return CompletableFuture.supplyAsync(
+                        step, CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS))
+                .thenCompose(stage -> stage);
+    }
+
+    /**
+     * Repeats {@code attempt} until its outcome is final or {@code atMost} has passed, and returns the last outcome.
+     *
+     * @param isTransient gets the result or the failure; the other is null
+     */
+    public static <T> CompletionStage<T> retry(
+            Supplier<? extends CompletionStage<T>> attempt,
+            BiPredicate<T, Throwable> isTransient,
+            Duration pause,
+            Duration atMost,
+            Executor executor) {
+        long startNanos = System.nanoTime();
+        CompletionStage<T> outcome = attempt.get();
+        return outcome.handle(isTransient::test).thenCompose(again -> {
+            if (!again || System.nanoTime() - startNanos >= atMost.toNanos()) return outcome;
+            return after(pause, executor)
+                    .thenCompose(paused -> retry(
+                            attempt, isTransient, pause, atMost.minusNanos(System.nanoTime() - startNanos), executor));
+        });
+    }
+
+    /** Returns the failure without the {@link CompletionException} and {@link ExecutionException} around it. */
+    public static Throwable cause(Throwable failure) {
+        Throwable cause = failure;
+        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+                && cause.getCause() != null) cause = cause.getCause();
+        return cause;
+    }
+}
