@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -50,6 +51,26 @@ class TidyTest {
             Map.entry("Pause.java", "is the length of a fault or the pace of a load"),
             Map.entry("CountingTask.java", "paces a connector that runs in Kafka Connect's JVM"));
 
+    private static final String ERROR_TEXT =
+            "\\.(getMessage|getDescription|message|problem)\\(\\)|reason\\.text\\(\\)(?=\\.)|\"exception_message\"";
+    private static final Pattern NAMED_ERROR_TEXT = Pattern.compile("String (\\w+) =[^;]*(" + ERROR_TEXT + ")");
+    private static final String COMPARISON =
+            "(contains|startsWith|endsWith|matches|matcher|equals|equalsIgnoreCase|indexOf)";
+
+    /** The files that may look into the text of an error, and why. None decides by a text of Akkord's own. */
+    private static final Map<String, String> MAY_READ_ERRORS = Map.ofEntries(
+            Map.entry("SystemError.java", "the JDK hides the numbers of the operating system's errors"),
+            Map.entry("ServerRefusedException.java", "gRPC's transport has no types for a lost connection"),
+            Map.entry("DuckSession.java", "DuckDB's driver reports errors only as text"),
+            Map.entry("ErrorDialect.java", "translates DuckDB's errors"),
+            Map.entry("Planner.java", "translates one of DuckDB's errors"),
+            Map.entry("ProtoCheck.java", "rewords an error of protobuf"),
+            Map.entry("ChannelTls.java", "leaves repeated causes out of a message"),
+            Map.entry("LiveRunner.java", "logs a repeated message once"),
+            Map.entry("LetterLog.java", "logs a repeated message once"),
+            Map.entry("CertificateRenewal.java", "logs a repeated message once"),
+            Map.entry("RetainedTable.java", "compares MQTT's messages, which are no errors"));
+
     private static final Path ROOT = root();
 
     @Test
@@ -82,6 +103,32 @@ class TidyTest {
             if (SLEEP.matcher(Files.readString(file)).find())
                 sleeping.add(file.getFileName().toString());
         assertThat(sleeping).containsExactlyInAnyOrderElementsOf(MAY_SLEEP.keySet());
+    }
+
+    @Test
+    void noDecisionDependsOnTheTextOfAnError() throws IOException {
+        List<String> reading = new ArrayList<>();
+        for (Path file : sources())
+            if (file.toString().contains("/src/main/") && readsAnError(Files.readString(file)))
+                reading.add(file.getFileName().toString());
+        assertThat(reading)
+                .as("use an ErrorCode, a Condition or a type")
+                .isSubsetOf(MAY_READ_ERRORS.keySet())
+                .contains("SystemError.java");
+    }
+
+    /** Follows an error's text into a variable, but not into another method. A check for a final full stop is no decision. */
+    private static boolean readsAnError(String source) {
+        if (Stream.of("essage", "getDescription", "problem()", "reason.text").noneMatch(source::contains)) return false;
+        String text = NAMED_ERROR_TEXT
+                .matcher(source)
+                .results()
+                .map(named -> "|(?<![\\w.])" + named.group(1) + "\\b")
+                .collect(Collectors.joining("", "(" + ERROR_TEXT, ")"));
+        String asReceiver =
+                text + "\\)*(\\s*\\.toLowerCase\\([\\w.]*\\))?\\s*(\\.|::)" + COMPARISON + "\\b(?!\\(\"\\.\"\\))";
+        String asArgument = "(\\." + COMPARISON + "|switch )\\([\\w.()]*" + text + "\\)";
+        return Pattern.compile(asReceiver + "|" + asArgument).matcher(source).find();
     }
 
     private static List<Path> sources() throws IOException {

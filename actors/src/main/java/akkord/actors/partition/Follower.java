@@ -3,9 +3,9 @@ package akkord.actors.partition;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.replication.LeaderBatches;
 import akkord.actors.partition.storage.ReplicaLog;
-import akkord.persistence.folders.FolderCheck;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
+import akkord.protocol.domain.SystemError;
 import akkord.protocol.metrics.TopicTraffic;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.DamagedLogException;
@@ -106,7 +106,7 @@ final class Follower {
                     .log("a follower cannot append the fetched records; will retry");
         troubled = true;
         space.missed(size);
-        if (FolderCheck.isFull(trouble)) repair.diskIsFull();
+        if (SystemError.DISK_FULL.caused(trouble)) repair.diskIsFull();
         replica.controller.reportFailure(ReplicaNews.CANNOT_WRITE);
         Duration pause =
                 Duration.ofMillis(replica.context.brokerSettings().now().integer("replica.fetch.backoff.ms"));

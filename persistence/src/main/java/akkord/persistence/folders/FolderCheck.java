@@ -1,14 +1,12 @@
 package akkord.persistence.folders;
 
-import akkord.persistence.log.file.ProcessLimits;
+import akkord.protocol.domain.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether a log folder is still writable. */
@@ -16,9 +14,6 @@ public final class FolderCheck {
 
     private static final String PROBE = ".probe";
     private static final int PIECE_BYTES = 64 << 10;
-
-    /** The JDK has no exception type for a full disk, so the operating system's messages are matched. */
-    private static final List<String> FULL = List.of("no space left", "quota exceeded");
 
     private FolderCheck() {}
 
@@ -30,7 +25,9 @@ public final class FolderCheck {
             file.write(ByteBuffer.wrap(new byte[] {1}), 0);
             file.force(true);
         } catch (IOException trouble) {
-            return isFull(trouble) || ProcessLimits.isReached(trouble) ? null : String.valueOf(trouble.getMessage());
+            return SystemError.DISK_FULL.caused(trouble) || SystemError.PROCESS_LIMIT.caused(trouble)
+                    ? null
+                    : String.valueOf(trouble.getMessage());
         }
         try {
             Files.deleteIfExists(probe);
@@ -58,11 +55,5 @@ public final class FolderCheck {
         } catch (IOException full) {
             return false;
         }
-    }
-
-    /** Whether the exception reports a full disk or an exceeded disk quota. */
-    public static boolean isFull(IOException trouble) {
-        String text = String.valueOf(trouble.getMessage()).toLowerCase(Locale.ROOT);
-        return FULL.stream().anyMatch(text::contains);
     }
 }

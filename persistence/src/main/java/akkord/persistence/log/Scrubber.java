@@ -4,11 +4,11 @@ import akkord.persistence.log.file.CheckedText;
 import akkord.persistence.log.file.DiskRate;
 import akkord.persistence.log.file.Force;
 import akkord.persistence.log.file.LogFiles;
-import akkord.persistence.log.file.ProcessLimits;
 import akkord.persistence.log.scrub.BatchScan;
 import akkord.persistence.log.scrub.BatchScan.Fault;
 import akkord.persistence.log.scrub.ScrubPass;
 import akkord.persistence.log.scrub.ScrubPass.Place;
+import akkord.protocol.domain.SystemError;
 import akkord.protocol.partition.DamagedLogException;
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
@@ -196,7 +196,7 @@ final class Scrubber implements AutoCloseable {
                 if (!isUntouchedSince(state, log)) return null;
                 return new Fault(0, segment.baseOffset(), "the file is missing");
             } catch (IOException unreadable) {
-                if (ProcessLimits.isReached(unreadable)) {
+                if (SystemError.PROCESS_LIMIT.caused(unreadable)) {
                     restBetween();
                     continue;
                 }

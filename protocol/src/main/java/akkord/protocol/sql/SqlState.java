@@ -5,6 +5,8 @@ public enum SqlState {
     CONNECTION_FAILURE("08006"),
     PROTOCOL_VIOLATION("08P01"),
     FEATURE_NOT_SUPPORTED("0A000"),
+    /** The columns of a prepared statement have changed. It has no code of its own. */
+    CACHED_PLAN_CHANGED("0A000"),
     CARDINALITY_VIOLATION("21000"),
     DATA_EXCEPTION("22000"),
     NUMERIC_VALUE_OUT_OF_RANGE("22003"),

@@ -9,6 +9,7 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
+import akkord.protocol.domain.SystemError;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -39,16 +40,11 @@ record PeerConnection(CompletionStage<?> opened, CompletionStage<Done> closed, U
                 running.first().first());
     }
 
-    /** Whether the connection was refused, as opposed to timing out. */
+    /** Whether the connection was refused. Akka and the JDK report a timeout as a {@link ConnectException}, too. */
     static boolean isRefusal(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause())
-            if (isRefusal(cause, String.valueOf(cause.getMessage()))) return true;
+            if (SystemError.CONNECTION_REFUSED.caused(cause)
+                    || (cause instanceof ConnectException && !SystemError.TIMED_OUT.caused(cause))) return true;
         return false;
-    }
-
-    /** Akka and the JDK report a timeout as a {@link ConnectException}, too. */
-    private static boolean isRefusal(Throwable cause, String message) {
-        boolean timedOut = message.contains("timeout") || message.contains("timed out");
-        return message.contains("refused") || (cause instanceof ConnectException && !timedOut);
     }
 }

@@ -1,6 +1,7 @@
 package akkord.sharding.node;
 
 import akkord.protocol.domain.ListenerAddress;
+import akkord.protocol.domain.SystemError;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -41,11 +42,10 @@ final class FreePort {
             socket.bind(address);
             return socket.getLocalPort();
         } catch (BindException e) {
-            String message = String.valueOf(e.getMessage());
             throw new StartFailedException(
-                    message.contains("Cannot assign")
+                    SystemError.ADDRESS_NOT_AVAILABLE.caused(e)
                             ? host + " is no address of this machine: change " + hostSetting
-                            : message.contains("Permission denied")
+                            : SystemError.PERMISSION_DENIED.caused(e)
                                     ? "may not listen on port " + port + ": choose another with " + portSetting
                                     : "port " + port + " of " + host
                                             + " is taken: stop the process that uses it, or choose another" + " with "

@@ -1,9 +1,9 @@
 package akkord.actors.partition.storage;
 
-import akkord.persistence.folders.FolderCheck;
 import akkord.persistence.folders.FolderFailedException;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.SystemError;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.partition.DamagedLogException;
 import java.io.IOException;
@@ -16,7 +16,7 @@ public final class StorageRefusals {
 
     public static Refusal cannotWrite(TopicPartition partition, Path folder, IOException cause) {
         return storage(
-                FolderCheck.isFull(cause)
+                SystemError.DISK_FULL.caused(cause)
                         ? "no space left on " + folder + ": " + partition
                                 + " can be read, and written again as soon as there is space"
                         : partition + " cannot be written in " + folder + ": " + cause);

@@ -157,7 +157,8 @@ final class MirrorFetcher implements Runnable {
         SourceMetadata known = metadata;
         if (known != null)
             for (PartitionFeed feed : leaderless)
-                if (feed.next(nowMillis) != PartitionMirror.NOTHING) failed(feed, known.whyNoLeader(feed.partition));
+                if (feed.next(nowMillis) != PartitionMirror.NOTHING)
+                    failed(feed, SourceResult.failed(known.whyNoLeader(feed.partition)));
         if (!feeds.isEmpty() && !isAskingMetadata && nowMillis >= metadataDueMillis)
             refreshMetadata(connected, nowMillis);
     }
@@ -283,8 +284,9 @@ final class MirrorFetcher implements Runnable {
         }
     }
 
-    private void failed(PartitionFeed feed, String problem) {
-        feed.onProblem(problem);
+    private void failed(PartitionFeed feed, SourceResult<?> result) {
+        if (result.kind() == SourceResult.Kind.OUT_OF_RANGE) feed.onOutOfRange(result.problem());
+        else feed.onProblem(result.problem());
         metadataDueMillis = Math.min(metadataDueMillis, metadataAskedMillis + METADATA_RETRY_MILLIS);
     }
 
@@ -361,9 +363,9 @@ final class MirrorFetcher implements Runnable {
             SourceResult<Long> start,
             SourceResult<Long> end,
             SourceResult<SourceMetadata> confirmed) {
-        if (start.value() == null) failed(feed, start.problem());
-        else if (end.value() == null) failed(feed, end.problem());
-        else if (confirmed.value() == null) failed(feed, confirmed.problem());
+        if (start.value() == null) failed(feed, start);
+        else if (end.value() == null) failed(feed, end);
+        else if (confirmed.value() == null) failed(feed, confirmed);
         else feed.onRange(start.value(), end.value());
     }
 
@@ -393,9 +395,8 @@ final class MirrorFetcher implements Runnable {
                         if (result == null || !isCurrent(feed, known)) continue;
                         SourceRead read = result.value();
                         long offset = Objects.requireNonNull(offsets.get(feed.partition));
-                        if (result.problem().equals(SourceResult.TOO_LARGE))
-                            feed.onTooLarge(offset, offsets.size() == 1);
-                        else if (read == null) failed(feed, result.problem());
+                        if (result.kind() == SourceResult.Kind.TOO_LARGE) feed.onTooLarge(offset, offsets.size() == 1);
+                        else if (read == null) failed(feed, result);
                         else {
                             if (bytesPerSecond > 0) rate.take(read.batches().remaining());
                             copiedBytes.add(read.batches().remaining());

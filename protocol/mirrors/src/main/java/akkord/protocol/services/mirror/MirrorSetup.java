@@ -155,7 +155,7 @@ final class MirrorSetup {
         });
         source.fetch(topics.metadata, starts, PROBE).forEach((partition, result) -> {
             SourceRead read = result.value();
-            if (result.problem().equals(SourceResult.DENIED))
+            if (result.kind() == SourceResult.Kind.DENIED)
                 throw refused("topic " + partition.topic() + ": " + result.problem());
             if (read != null && read.beginsWithOldFormat())
                 throw refused(partition

@@ -17,7 +17,6 @@ import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.services.mirror.core.MirrorEffect;
 import akkord.protocol.services.mirror.core.PartitionMirror;
 import akkord.protocol.services.mirror.core.SourceRead;
-import akkord.protocol.services.mirror.source.SourceResult;
 import akkord.protocol.services.mirror.source.SourceTopic;
 import akkord.protocol.time.Backoff;
 import akkord.protocol.time.SteadyTime;
@@ -170,9 +169,14 @@ final class PartitionFeed {
         }
     }
 
+    void onOutOfRange(String reason) {
+        core.onOutOfRange();
+        backOff(reason);
+        publish();
+    }
+
     void onProblem(String reason) {
-        if (reason.equals(SourceResult.OUT_OF_RANGE)) core.onOutOfRange();
-        else core.onSourceError();
+        core.onSourceError();
         backOff(reason);
         publish();
     }

@@ -108,8 +108,8 @@ final class Verification {
     /** The source's leader may be changing, so the error is one that the caller retries. */
     private <T> T valueOf(SourceResult<T> result) throws SourceException {
         if (result.value() != null
-                || result.problem().equals(SourceResult.DENIED)
-                || result.problem().equals(SourceResult.TOO_LARGE)) return result.orThrow();
+                || result.kind() == SourceResult.Kind.DENIED
+                || result.kind() == SourceResult.Kind.TOO_LARGE) return result.orThrow();
         throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, partition + ": " + result.problem());
     }
 
@@ -121,7 +121,7 @@ final class Verification {
         SourceResult<SourceRead> result =
                 source.fetch(metadata, Map.of(partition, from), limits).get(partition);
         if (result == null) return from;
-        if (result.problem().equals(SourceResult.OUT_OF_RANGE)) {
+        if (result.kind() == SourceResult.Kind.OUT_OF_RANGE) {
             long start = offset(source, metadata, SourceClient.Bound.START);
             if (start > from) return start;
         }

@@ -190,15 +190,9 @@ public final class GrpcStatuses {
             return Status.INVALID_ARGUMENT.withDescription("the call has ended without its message");
         if (cause instanceof InvalidProtocolBufferException)
             return Status.INVALID_ARGUMENT.withDescription("the message is not what the .proto files say");
-        if (cause instanceof UnsupportedOperationException && isUnknownCall(cause))
-            return Status.UNIMPLEMENTED.withDescription("there is no such call");
+
         Refusal refusal = refusal(cause);
         return code(refusal.code()).toStatus().withDescription(refusal.message());
-    }
-
-    /** Recognizes Akka gRPC's exception by its message; from anywhere else the same exception type is a bug. */
-    private static boolean isUnknownCall(Throwable cause) {
-        return String.valueOf(cause.getMessage()).startsWith("Not implemented: ");
     }
 
     /** Unwraps {@link CompletionException} and {@link ExecutionException}. */

@@ -1,5 +1,6 @@
 package akkord.sharding.cli.output;
 
+import akkord.protocol.domain.SystemError;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -8,7 +9,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -81,7 +81,6 @@ public final class StandardOutput extends OutputStream {
     }
 
     private boolean isClosedPipe(IOException why) {
-        return String.valueOf(why.getMessage()).toLowerCase(Locale.ROOT).contains("broken pipe")
-                || isPipe.getAsBoolean();
+        return SystemError.BROKEN_PIPE.caused(why) || isPipe.getAsBoolean();
     }
 }

@@ -78,7 +78,7 @@ public final class SourceClient implements AutoCloseable {
 
     private SourceResult<SourceMetadata> metadata(Node server, SourceResult<ClientResponse> result) {
         ClientResponse response = result.value();
-        if (response == null) return SourceResult.failed(result.problem());
+        if (response == null) return result.asFailure();
         SourceMetadata metadata = new SourceMetadata((MetadataResponse) response.responseBody());
         String name = "the server at " + server.host() + ":" + server.port();
         if (metadata.brokers().isEmpty()) return SourceResult.failed(name + " knows no broker yet");
@@ -124,7 +124,8 @@ public final class SourceClient implements AutoCloseable {
         ClientResponse response = result.value();
         for (TopicPartition partition : asked)
             offsets.put(
-                    partition, SourceResult.failed(response == null ? result.problem() : "the source tells no offset"));
+                    partition,
+                    response == null ? result.asFailure() : SourceResult.failed("the source tells no offset"));
         if (response == null) return offsets;
         for (var topic : ((ListOffsetsResponse) response.responseBody()).topics())
             for (var partition : topic.partitions()) {

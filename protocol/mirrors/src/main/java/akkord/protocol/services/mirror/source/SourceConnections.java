@@ -161,7 +161,7 @@ final class SourceConnections implements AutoCloseable {
     private SourceResult<ClientResponse> result(Node broker, ClientResponse response) {
         if (response.hasResponse()) return SourceResult.of(response);
         if (response.requestHeader().apiKey() == ApiKeys.FETCH && memory.wasOversized(broker.idString()))
-            return SourceResult.failed(SourceResult.TOO_LARGE);
+            return SourceResult.tooLarge();
         if (response.versionMismatch() != null)
             return SourceResult.failed(name(broker) + " is too old, a mirror needs Kafka 2.1 or later: "
                     + response.versionMismatch().getMessage());

@@ -62,7 +62,7 @@ final class SourceSession {
         ClientResponse received = result.value();
         if (received == null) {
             handler.handleError(new SourceException(result.problem()));
-            return failed(asked, SourceResult.failed(result.problem()));
+            return failed(asked, result.asFailure());
         }
         FetchResponse response = (FetchResponse) received.responseBody();
         short version = received.requestHeader().apiVersion();

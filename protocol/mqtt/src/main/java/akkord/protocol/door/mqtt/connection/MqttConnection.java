@@ -71,6 +71,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     private int packetsWhileUnwritable;
     private boolean hasConnect;
     private boolean isRefused;
+    private boolean isStopping;
     private boolean isReading;
     private boolean isInputThrottled;
     private boolean isOutputThrottled;
@@ -368,13 +369,13 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     /** @param reason null if the client has closed the connection */
     private void end(@Nullable Reason reason) {
+        isStopping = reason != null && reason.code() == ReasonCode.SERVER_SHUTTING_DOWN;
         if (session != null) session.end(reason);
         if (session != null || isRefused) return;
         isRefused = true;
         if (reason == null) return;
         Version version = reader.version();
         if (!hasConnect && version != null) output.use(new PacketWriter(version, ClientLimits.DEFAULT));
-        boolean isStopping = reason.code() == ReasonCode.SERVER_SHUTTING_DOWN;
         send(new ServerPacket.ConnRefused(
                 isStopping ? new Reason(ReasonCode.SERVER_UNAVAILABLE, reason.text()) : reason));
         close();
@@ -409,7 +410,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     }
 
     private void logEnd(String action, Reason reason) {
-        if (reason.text().equals(STOPPING.text())) LOG.debug("{} {}: {}", action, who(), reason.text());
+        if (isStopping) LOG.debug("{} {}: {}", action, who(), reason.text());
         else LOG.info("{} {}: {}", action, who(), reason.text());
     }
 

@@ -123,7 +123,7 @@ final class Executions {
                 && !portal.isDescribed
                 && statement.described != null
                 && !statement.described.equals(columns))
-            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, Responses.CHANGED_RESULT)
+            throw new SqlFailure(SqlState.CACHED_PLAN_CHANGED, "cached plan must not change result type")
                     .withHint("The topic has a new field, or a field has a wider type. Prepare the statement again.");
         portal.formats.checkFits(columns.size());
     }

@@ -6,6 +6,7 @@ import akkord.protocol.grpc.v1.SqlColumn;
 import akkord.protocol.grpc.v1.SqlRow;
 import akkord.protocol.grpc.v1.SqlValue;
 import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import akkord.protocol.sql.SqlType;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -47,9 +48,6 @@ public final class Responses {
             this.type = type;
         }
     }
-
-    /** pgjdbc prepares a statement again if this error names the routine in which PostgreSQL raises it. */
-    public static final String CHANGED_RESULT = "cached plan must not change result type";
 
     private static final int GATHERED_BYTES_MAX = 32 << 10;
 
@@ -168,7 +166,8 @@ public final class Responses {
             report(body, severity, failure.state().code(), failure.getMessage());
             if (!failure.hint().isEmpty()) field(body, 'H', failure.hint());
             if (failure.position() > 0) field(body, 'P', Integer.toString(failure.position()));
-            if (failure.getMessage().equals(CHANGED_RESULT)) field(body, 'R', "RevalidateCachedQuery");
+            // pgjdbc prepares a statement again if the error names the routine in which PostgreSQL raises it.
+            if (failure.state() == SqlState.CACHED_PLAN_CHANGED) field(body, 'R', "RevalidateCachedQuery");
             body.writeByte(0);
         });
     }
