@@ -1,5 +1,10 @@
 package akkord.actors.partition;
 
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import akkord.protocol.queue.keeper.UnsettledOffsets;
+import akkord.protocol.domain.TopicId;
 import akkord.actors.partition.storage.LogTurn;
 import akkord.persistence.log.CompactionBudget;
 import akkord.persistence.log.CompactionResult;
@@ -35,11 +40,15 @@ public final class Compactor implements AutoCloseable {
 
     private static final int BATCH_SHARE_OF_HEAP = 16;
 
-    private record Due(LogCompaction log, PartitionHandle handle, Cleanable cleanable) {}
+    /** Only its keeper knows how dirty a queue is, so each queue gets a turn after every back-off. */
+private static final Cleanable QUEUE = new Cleanable(0, 0, 0, 0, true);
+
+private record Due(LogCompaction log, PartitionHandle handle, Cleanable cleanable) {}
 
     private final PartitionContext context;
     private final BooleanSupplier allowed;
-    private final DiskRate rate;
+    private final Function<TopicId, CompletionStage<UnsettledOffsets>> keepers;
+private final DiskRate rate;
 
     // guarded by this
 
@@ -56,15 +65,18 @@ public final class Compactor implements AutoCloseable {
     private int threads;
     private boolean closed;
 
-    private Compactor(PartitionContext context, BooleanSupplier allowed) {
+    private Compactor(PartitionContext context, BooleanSupplier allowed, Function<TopicId, CompletionStage<UnsettledOffsets>> keepers) { this.keepers = keepers;
         this.allowed = allowed;
         this.context = context;
         this.rate = DiskRate.of(() -> settings().decimal("log.cleaner.io.max.bytes.per.second"));
     }
 
-    /** @param allowed asked before each pass */
-    public static Compactor start(PartitionContext context, BooleanSupplier allowed) {
-        Compactor compactor = new Compactor(context, allowed);
+    /**
+ * @param allowed asked before each pass
+ * @param keepers asks a queue's keeper, and fails after a timeout
+ */
+public static Compactor start(PartitionContext context, BooleanSupplier allowed, Function<TopicId, CompletionStage<UnsettledOffsets>> keepers) {
+Compactor compactor = new Compactor(context, allowed, keepers);
         if (context.brokerSettings().file().flag("log.cleaner.enable")) compactor.begin(0);
         return compactor;
     }
@@ -149,7 +161,7 @@ public final class Compactor implements AutoCloseable {
 
     private @Nullable Due due(LogCompaction log) {
         PartitionHandle handle = context.registry().handle(log.partition());
-        if (handle == null) return null;
+        if (handle == null) return null; if (log.isLongQueue()) return new Due(log, handle, QUEUE);
         try {
             long lastStableOffset = handle.view().lastStableOffset();
             Cleanable cleanable = log.look(lastStableOffset);
@@ -169,10 +181,11 @@ public final class Compactor implements AutoCloseable {
     private void compact(Due due) {
         LogCompaction log = due.log();
         try {
-            CompactionResult result = log.run(new Turns(due.handle(), allowed), budget());
-            if (result == null) backOff(log);
-            else
-                LOG.atDebug()
+            Turns turns = new Turns(due.handle(), allowed);
+boolean isQueue = due.cleanable().equals(QUEUE);
+CompactionResult result = isQueue ? log.removeSettled(turns, budget(), () -> unsettled(due.handle())) : log.run(turns, budget());
+if (result == null || isQueue) backOff(log);
+if (result != null) LOG.atDebug()
                         .addKeyValue("partition", log.partition())
                         .log(
                                 "compacted up to offset {}: {} bytes were {}",
@@ -196,7 +209,18 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    private CompactionBudget budget() {
+    /** Asks the queue's keeper. Returns null if it does not answer, or knows a leader that this replica has not followed yet. */
+private @Nullable UnsettledOffsets unsettled(PartitionHandle queue) {
+try {
+UnsettledOffsets known = keepers.apply(queue.view().topicId()).toCompletableFuture().join();
+return known.leaderEpoch() <= queue.view().leaderEpoch() ? known : null;
+} catch (CompletionException unanswered) {
+LOG.debug("{} is not compacted now: {}", queue.view().partition(), unanswered.getMessage());
+return null;
+}
+}
+
+private CompactionBudget budget() {
         BrokerSettings settings = settings();
         long heap = Runtime.getRuntime().maxMemory();
         long keys = Math.min(settings.number("log.cleaner.dedupe.buffer.size"), heap / KEYS_SHARE_OF_HEAP);

@@ -67,7 +67,7 @@ class CompactorTest {
     @Test
     void theLatestOfEachKeyStaysWhileItsProducersGoOn() {
         Map<String, String> latest = new TreeMap<>();
-        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true, queue -> new CompletableFuture<>())) {
             assertThat(compactor).isNotNull();
             write(latest);
             awaitCompacted();
@@ -82,7 +82,7 @@ class CompactorTest {
     @Test
     void itGoesOnAfterTroubleThatNobodyExpected() {
         node.logs.onCompactedUnexpected = new IllegalStateException("planted");
-        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true, queue -> new CompletableFuture<>())) {
             assertThat(compactor).isNotNull();
             node.awaitThat(() -> assertThat(node.logs.compactionsFailed).hasPositiveValue());
             node.logs.onCompactedUnexpected = null;
@@ -97,7 +97,7 @@ class CompactorTest {
         atOnce.put("delete.retention.ms", "0");
         int follower = NODE + 1;
         node.assign(new PartitionImage(NODE, 1, 2, List.of(NODE, follower), List.of(NODE)), atOnce);
-        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true, queue -> new CompletableFuture<>())) {
             assertThat(compactor).isNotNull();
             appended(node.append(record("gone", null), Acks.ALL));
             for (int pass = 0; pass < 3; pass++) compactOnceMore();
@@ -143,7 +143,7 @@ class CompactorTest {
                         StandardOpenOption.WRITE)) {
             oldest.write(ByteBuffer.wrap(new byte[] {99}), 65);
         }
-        try (Compactor compactor = Compactor.start(node.context, () -> true)) {
+        try (Compactor compactor = Compactor.start(node.context, () -> true, queue -> new CompletableFuture<>())) {
             assertThat(compactor).isNotNull();
             node.awaitThat(
                     () -> assertThat(node.events.ofKind("compaction-stopped")).hasSize(1));

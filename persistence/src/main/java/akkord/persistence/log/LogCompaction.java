@@ -1,5 +1,10 @@
 package akkord.persistence.log;
 
+import java.util.function.Supplier;
+import akkord.protocol.queue.keeper.UnsettledOffsets;
+import akkord.persistence.log.compaction.UnsettledRecords;
+import akkord.persistence.log.compaction.BatchRule;
+import akkord.protocol.offsets.OffsetSet;
 import akkord.persistence.log.checkpoint.RecoveryPoint;
 import akkord.persistence.log.compaction.Cleanable;
 import akkord.persistence.log.compaction.CompactionState;
@@ -62,11 +67,12 @@ public final class LogCompaction {
     private final OpenLog log;
     private final LogAppender appender;
     private final CompactedSegments compacted;
+private final SparseSegments sparse;
 
     LogCompaction(OpenLog log, LogAppender appender, CompactedSegments compacted) {
         this.log = log;
         this.appender = appender;
-        this.compacted = compacted;
+        this.compacted = compacted; this.sparse = new SparseSegments(log);
     }
 
     public TopicPartition partition() {
@@ -142,8 +148,42 @@ public final class LogCompaction {
         if (start == null) return null;
         Cleanable range = dueRange(look(start.state(), Math.min(start.lastStableOffset(), start.limit())), start.all());
         if (range == null) return null;
-        try {
-            return compact(start, range, owner, budget);
+        return unlessOutdated(start, () -> compact(start, range, owner, budget));
+}
+
+/** Whether the log belongs to a queue, and has enough segments for {@link #removeSettled}. */
+public boolean isLongQueue() { return log.settings().isQueue() && log.state().segments().length > 2; }
+
+/**
+ * Runs one pass that removes a queue's settled messages (decision 54). Returns null if no segment is worth it. Segments up to the oldest
+ * unsettled message are left out, because the leader deletes them whole.
+ *
+ * @param keeper asks the queue's keeper, and returns null if that has no answer for this replica
+ */
+public @Nullable CompactionResult removeSettled(Owner owner, CompactionBudget budget, Supplier<@Nullable UnsettledOffsets> keeper) throws IOException {
+compacted.deleteReplaced();
+int truncations = compacted.truncations();
+UnsettledOffsets known = keeper.get();
+if (known == null || known.offsets().isEmpty()) return null;
+OffsetSet unsettled = known.offsets();
+if (unsettled.size() == known.below() - unsettled.first()) return null;
+Start start = begin(owner);
+if (start == null || start.truncations() != truncations) return null;
+long agreed = Math.min(known.below(), log.reader.endOffsetForEpoch(known.leaderEpoch()).endOffset());
+long below = Math.min(agreed, Math.min(start.lastStableOffset(), start.limit()));
+List<ClosedSegment> segments = ClosedSegment.upTo(start.state(), below).stream().filter(one -> one.baseOffset() > unsettled.first()).toList();
+BatchRule rule = new UnsettledRecords(unsettled, start.producers(), new RecordSieve(budget.decompressedBytesMax()));
+return unlessOutdated(start, () -> {
+List<List<ClosedSegment>> groups = sparse.groups(segments, unsettled, rule, budget);
+return groups.isEmpty() ? null : rewrite(groups, rule, below, start, owner, budget);
+});
+}
+
+private interface Pass { @Nullable CompactionResult run() throws IOException; }
+
+/** Runs the pass, and returns null if it fails because the log was truncated or has deleted segments. */
+private @Nullable CompactionResult unlessOutdated(Start start, Pass pass) throws IOException {
+try { return pass.run();
         } catch (NoSuchFileException | OffsetOutOfRangeException gone) {
             boolean deletedByRetention =
                     log.state().logStartOffset() > start.state().logStartOffset();
@@ -209,24 +249,28 @@ public final class LogCompaction {
                 log.nowMillis(),
                 settings().deleteRetentionMillis(),
                 start.all().compactedBelow());
-        long before = 0;
-        long after = 0;
-        for (List<ClosedSegment> group : SegmentGroups.of(
-                segmentsBelow(start, mappedBelow), log.settings().segmentBytes(), spanMillisMax())) {
+        List<List<ClosedSegment>> groups = SegmentGroups.of(segmentsBelow(start, mappedBelow), log.settings().segmentBytes(), spanMillisMax());
+CompactionResult result = rewrite(groups, survivors, mappedBelow, start, owner, budget);
+return result != null && compacted.finishPass(survivors.state(), start.truncations()) ? result : null;
+}
+
+/** Replaces each group by one segment. Returns null if the log has changed meanwhile. */
+private @Nullable CompactionResult rewrite(List<List<ClosedSegment>> groups, BatchRule rule, long below, Start start, Owner owner, CompactionBudget budget) throws IOException {
+long before = 0; long after = 0;
+for (List<ClosedSegment> group : groups) {
             long bytes = group.stream().mapToLong(ClosedSegment::bytes).sum();
             before += bytes;
-            survivors.intoOneSegment(bytes);
+            rule.intoOneSegment(bytes);
             SegmentReplacement replacement = new RewrittenSegment(
                             former -> compacted.begin(former, start.truncations()),
                             log.resources.force(),
                             group,
                             budget)
-                    .write(survivors, log.reader);
+                    .write(rule, log.reader);
             if (replacement != null && !replace(replacement, start, owner)) return null;
             after += replacement == null ? bytes : replacement.fresh().size();
         }
-        boolean finished = compacted.finishPass(survivors.state(), start.truncations());
-        return finished ? new CompactionResult(mappedBelow, before, after) : null;
+        return new CompactionResult(below, before, after);
     }
 
     /** The segments that have records below {@code offset}. */

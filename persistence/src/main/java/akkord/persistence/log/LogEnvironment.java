@@ -257,10 +257,10 @@ public final class LogEnvironment implements AutoCloseable {
         scrubber.start(settings, findings);
     }
 
-    /** The compaction of each open log of a compacted topic. */
+    /** The compaction of each open log of a compacted topic or a long queue. */
     public List<LogCompaction> compacted() {
         return open.stream()
-                .filter(log -> log.settings().cleanupPolicy().compacts())
+                .filter(log -> log.settings().cleanupPolicy().compacts() || log.compaction().isLongQueue())
                 .map(PartitionLog::compaction)
                 .toList();
     }

@@ -1,6 +1,6 @@
 package akkord.persistence.log;
 
-import akkord.persistence.log.compaction.Survivors;
+import akkord.persistence.log.compaction.BatchRule;
 import akkord.persistence.log.file.Force;
 import akkord.protocol.partition.AbortedBatches;
 import akkord.protocol.partition.LogReader;
@@ -42,7 +42,7 @@ final class RewrittenSegment {
 
     /** Returns the group's replacement, or null if nothing changed. Deletes the replacement after an exception. */
     @Nullable
-    SegmentReplacement write(Survivors survivors, LogReader log) throws IOException {
+    SegmentReplacement write(BatchRule survivors, LogReader log) throws IOException {
         try {
             if (group.size() > 1) begin();
             for (ClosedSegment one : group) copy(one, survivors, log);
@@ -69,7 +69,7 @@ final class RewrittenSegment {
         replacement = beginning.of(group.stream().map(ClosedSegment::segment).toList());
     }
 
-    private void copy(ClosedSegment one, Survivors survivors, LogReader log) throws IOException {
+    private void copy(ClosedSegment one, BatchRule survivors, LogReader log) throws IOException {
         boolean isLast = one == group.get(group.size() - 1);
         AbortedBatches aborted = new AbortedBatches(log, one.endOffset());
         try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), budget.halfBuffer(), budget.rate())) {

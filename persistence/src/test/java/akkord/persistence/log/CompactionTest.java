@@ -1,5 +1,9 @@
 package akkord.persistence.log;
 
+import java.util.function.Supplier;
+import akkord.protocol.queue.keeper.UnsettledOffsets;
+import akkord.protocol.offsets.Span;
+import akkord.protocol.offsets.OffsetSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -125,7 +129,31 @@ class CompactionTest {
         assertThat(crashes).isGreaterThan(50);
     }
 
-    /** To and fro between two folders of its node; its segments are replaced when they have been copied. */
+    @Test
+void aQueueLosesOnlyTheMessagesThatItsKeeperKnowsAsSettled() throws IOException {
+TopicSettings settings = TestLogs.settings("segment.bytes", "2000");
+OffsetSet unsettled = new OffsetSet();
+List.of(0L, 101L, 250L).forEach(unsettled::add);
+unsettled.add(new Span(400, 100));
+try (LogEnvironment environment = TestLogs.environment(folder, new CrashCamera(folder))) {
+PartitionLog log = environment.openLog(TestLogs.PARTITION, TestLogs.TOPIC, settings);
+write(log, 0, 400);
+// A later leader has given the offsets from 800 on to messages that the keeper does not know.
+for (long offset = 800; offset < 1_000; offset++)
+  log.append(new ByteBuffer[] {KeyedRecords.batch(List.of(record(offset)), BatchCompression.NONE, 0)}, 1);
+Supplier<UnsettledOffsets> keeper = () -> new UnsettledOffsets(unsettled, 1_000, 0);
+assertThat(log.compaction().removeSettled(new Directly(log), MEANS, keeper)).isNotNull();
+assertThat(log.compaction().removeSettled(new Directly(log), MEANS, keeper)).as("a second pass").isNull();
+}
+try (LogEnvironment environment = TestLogs.environment(folder, new CrashCamera(folder))) {
+List<Keyed> left = KeyedRecords.committed(environment.openLog(TestLogs.PARTITION, TestLogs.TOPIC, settings), 0, 1_000);
+unsettled.add(new Span(800, 200));
+unsettled.forEach(offset -> assertThat(left).contains(record(offset)));
+assertThat(left).hasSizeLessThan(450);
+}
+}
+
+/** To and fro between two folders of its node; its segments are replaced when they have been copied. */
     @Test
     void aLogIsCompactedWhileItMoves() throws IOException {
         try (TwoFolders f = new TwoFolders(folder)) {

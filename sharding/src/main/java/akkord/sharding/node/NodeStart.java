@@ -274,13 +274,12 @@ final class NodeStart {
                 effective,
                 checked.store(),
                 new TierPlane.Inside(settings.nodeId(), checked.data().path(), live, cache, logs, events, clock));
-        PartitionPlane partitions = partitions(
-                actors, logs, events, cache, replicas.replication(), checked.notes(), coordinators::get, tiers);
+        QueuePlane queues = new QueuePlane(actors, effective, cache, settings.nodeId());PartitionPlane partitions = partitions(
+                actors, logs, events, cache, replicas.replication(), checked.notes(), coordinators::get, tiers, queues);
         NodeImage process =
                 self(checked.addresses(), checked.listeners(), checked.notes().incarnation());
         FeaturePlane features = new FeaturePlane(actors, cache);
         CatchUp catchUp = new CatchUp(settings.nodeId());
-        QueuePlane queues = new QueuePlane(actors, effective, cache, settings.nodeId());
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
             features.imageChanged(image);
             // An image that does not list this process yet holds decisions about the node's previous process.
@@ -487,8 +486,7 @@ final class NodeStart {
             Replication replication,
             ProcessNotes ofThisProcess,
             Supplier<TransactionAccess> coordinators,
-            TierPlane tiers) {
-        PartitionContext context = new PartitionContext(
+            TierPlane tiers, QueuePlane queues) { PartitionContext context = new PartitionContext(
                 settings.nodeId(),
                 new SegmentLogs(logs),
                 live,
@@ -507,7 +505,7 @@ final class NodeStart {
                 events,
                 ofThisProcess,
                 new HungDisk(settings.nodeId(), effective.getDuration("akkord.disk-timeout"), cache, events));
-        PartitionPlane partitions = PartitionPlane.start(actors, settings, context, cache);
+        PartitionPlane partitions = PartitionPlane.start(actors, settings, context, cache, queues);
         KeyFilters filters = KeyFilters.start(logs::openLogs, effective);
         NodeStop.at(actors, Step.DRAIN_DOORS, "filters of keys", () -> {
             filters.close();

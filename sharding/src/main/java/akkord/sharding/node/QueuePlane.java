@@ -1,5 +1,9 @@
 package akkord.sharding.node;
 
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.offsets.OffsetSet;
+import akkord.protocol.queue.keeper.UnsettledOffsets;
+import akkord.protocol.domain.TopicId;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
@@ -68,7 +72,13 @@ final class QueuePlane {
         return (queue, request) -> link.get().ask(queue, request);
     }
 
-    void connect(ControllerAccess controller, CompletionStage<QueueServices> services) {
+    /** Asks a queue's keeper which messages compaction must keep. */
+CompletionStage<UnsettledOffsets> unsettled(TopicId queue) {
+return metadata.image().allows(Feature.QUEUE_COMPACTION) ? UnsettledOffsets.read(access(), queue)
+ : CompletableFuture.completedFuture(new UnsettledOffsets(new OffsetSet(), 0, -1));
+}
+
+void connect(ControllerAccess controller, CompletionStage<QueueServices> services) {
         services.thenAccept(built -> wiring.complete(new Wiring(controller, built)));
     }
 

@@ -268,7 +268,7 @@ final class Dispatcher {
                 if (request.holder.held.contains(offset))
                     Offer.append(offers, offset, state.backlog().mark(offset));
             });
-        out.answer(request.to, new KeeperReply.Synced(request.holder.grant, offers, limits.leaseMillis()));
+        out.answer(request.to, new KeeperReply.Synced(request.holder.grant, offers, limits.leaseMillis(), state.backlog().readyCount()));
     }
 
     private void refuseEnded(Consumer<KeeperReply> to) {

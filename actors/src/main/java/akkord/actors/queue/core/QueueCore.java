@@ -286,7 +286,7 @@ public final class QueueCore {
     private void onListUnfinished(long from, Consumer<KeeperReply> to) {
         long below = Math.min(state.end(), Math.max(from, state.start()) + KeeperReply.Unfinished.RANGE_MAX);
         byte[] offsets = state.backlog().unfinished(from, below).toBytes();
-        out.answer(to, new KeeperReply.Unfinished(offsets, below, below == state.end()));
+        out.answer(to, new KeeperReply.Unfinished(offsets, below, below == state.end(), state.leaderEpoch()));
     }
 
     private void onForget(Consumer<KeeperReply> to) {

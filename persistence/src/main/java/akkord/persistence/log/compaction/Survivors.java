@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A tombstone or marker is removed when it has expired and every replica has compacted past it.
  * </ul>
  */
-public final class Survivors {
+public final class Survivors implements BatchRule {
 
     /** How much of a batch is kept. */
     public enum Left {
@@ -90,7 +90,7 @@ public final class Survivors {
      * Announces that the next batches, {@code bytes} in all, become one segment. Delete horizons take room and a segment cannot
      * exceed 2 GiB, so tombstones in a segment of almost that size get no horizon until it has shrunk.
      */
-    public void intoOneSegment(long bytes) {
+    @Override public void intoOneSegment(long bytes) {
         mayGrow = bytes <= GROWING_BYTES_MAX;
     }
 
@@ -99,7 +99,7 @@ public final class Survivors {
      * @param at the position of a whole batch with a valid checksum
      * @param aborted whether the batch belongs to an aborted transaction
      */
-    public Left of(ByteBuffer batches, int at, boolean aborted) throws IOException {
+    @Override public Left of(ByteBuffer batches, int at, boolean aborted) throws IOException {
         if (RecordBatch.baseOffset(batches, at) >= mappedBelow) return Left.SAME;
         batchHorizonMillis = RecordBatch.hasDeleteHorizon(batches, at)
                 ? RecordBatch.baseTimestamp(batches, at)
@@ -109,13 +109,13 @@ public final class Survivors {
         return ofRecords(batches, at);
     }
 
-    /** Valid until the next call of {@link #of}. */
+    @Override
     public ByteBuffer changed() {
         return changed;
     }
 
     /** The part that is kept of a removed batch that is the last of its segment: its header, or all of a marker. */
-    public ByteBuffer remainder(ByteBuffer batches, int at) {
+    @Override public ByteBuffer remainder(ByteBuffer batches, int at) {
         return RecordBatch.isControl(batches, at)
                 ? copy(batches, at)
                 : outsideTransaction(RecordSieve.emptied(batches, at));
@@ -198,7 +198,7 @@ public final class Survivors {
      * Replicas remove the last batch of a committed transaction at different times. Without the attribute, a batch that is copied
      * from one replica does not open a transaction whose marker another replica has removed.
      */
-    private static ByteBuffer outsideTransaction(ByteBuffer batch) {
+    static ByteBuffer outsideTransaction(ByteBuffer batch) {
         if (RecordBatch.isTransactional(batch, 0)) RecordBatch.clearTransactional(batch, 0);
         return batch;
     }

@@ -1,5 +1,6 @@
 package akkord.protocol.queue.keeper;
 
+import org.jspecify.annotations.Nullable;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.queue.QueueCounts;
 import java.util.List;
@@ -14,8 +15,10 @@ public sealed interface KeeperReply extends KeeperMessage {
      * @param grant the number of the consumer's latest grant
      * @param offers the messages of that grant in the order of delivery; empty if the consumer has received it before
      * @param leaseMillis for how long after the request was sent no other consumer gets this one's messages
+     * @param ready how many messages are ready after the grant; null from a node of 0.3.0
      */
-    record Synced(long grant, List<Offer> offers, long leaseMillis) implements KeeperReply {}
+    record Synced(long grant, List<Offer> offers, long leaseMillis, @Nullable Long ready) implements KeeperReply {
+public Synced(long grant, List<Offer> offers, long leaseMillis) { this(grant, offers, leaseMillis, null); } }
 
     /**
      * @param start every message below it is finished, so the log may delete it
@@ -35,8 +38,9 @@ public sealed interface KeeperReply extends KeeperMessage {
     /**
      * @param offsets the unfinished messages from the requested offset to {@code below}, in the stored form of {@code OffsetSet}
      * @param isLast whether the keeper knows no later message
+     * @param leaderEpoch of the leader that reported last; missing below feature level 5
      */
-    record Unfinished(byte[] offsets, long below, boolean isLast) implements KeeperReply {
+    record Unfinished(byte[] offsets, long below, boolean isLast, int leaderEpoch) implements KeeperReply {
 
         /** Keeps the bitmap at half the size of a message between nodes. */
         public static final int RANGE_MAX = 1 << 20;

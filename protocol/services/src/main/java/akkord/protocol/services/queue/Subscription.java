@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue;
 
+import java.util.OptionalLong;
 import akkord.protocol.queue.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,10 @@ public interface Subscription {
     /** Takes one ready message regardless of the prefetch, as AMQP's basic.get does. It does not go to the listener. */
     CompletionStage<Optional<QueueDelivery>> pull();
 
-    /** Ends the consumer after the earlier calls, and requeues the messages that it still holds. May be called again. */
+    /** Returns how many messages were ready after the last {@link #pull}, if the consumer knows that without asking the queue. */
+default OptionalLong readyAfterPull() { return OptionalLong.empty(); }
+
+/** Ends the consumer after the earlier calls, and requeues the messages that it still holds. May be called again. */
     CompletionStage<Void> close();
 
     /**

@@ -96,7 +96,7 @@ final class Commits {
             if (settling.getValue().size() <= Sync.SETTLED_MAX)
                 return settling.getKey()
                         .consumer()
-                        .settle(settling.getValue(), settling.getKey().outcome());
+                        .settleNow(settling.getValue(), settling.getKey().outcome());
         return null;
     }
 

@@ -1,5 +1,7 @@
 package akkord.protocol.services.queue.durable;
 
+import java.time.Duration;
+import java.util.OptionalLong;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
@@ -36,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DurableSubscription implements Subscription {
 
-    private final DurableContext context;
+    /** For at most this long after a pull, acknowledgements wait for the next pull, and share its write of the journal. */
+private static final Duration NEXT_PULL_WITHIN = Duration.ofMillis(20);
+
+private final DurableContext context;
     private final KeeperCalls keepers;
     private final MessageReader reader;
     private final StoredQueue queue;
@@ -53,6 +58,13 @@ final class DurableSubscription implements Subscription {
     private boolean hasListened;
 
     private long reads;
+
+/** The end of the log at the last pull. The keeper knows all messages below it. */
+private volatile long caughtUpEnd = -1;
+
+private volatile OptionalLong ready = OptionalLong.empty();
+private boolean expectsPull;
+
 
     /** The messages of the last delivery. */
     private List<Offer> delivered = List.of();
@@ -106,7 +118,13 @@ final class DurableSubscription implements Subscription {
         return queue;
     }
 
-    /** After the keeper has learned that a commit was aborted. */
+    /** Settles without waiting for the next pull, because the client waits for the result. */
+CompletionStage<Void> settleNow(List<Long> ids, Outcome outcome) {
+run(() -> expectsPull = false);
+return settle(ids, outcome);
+}
+
+/** After the keeper has learned that a commit was aborted. */
     void holdAgain(List<Long> ids) {
         run(() -> core.holdAgain(ids));
     }
@@ -114,8 +132,7 @@ final class DurableSubscription implements Subscription {
     /** @param commit if set, the keeper only notes the settlement, until it learns the outcome of this transaction */
     CompletionStage<Void> settle(List<Long> ids, Outcome outcome, @Nullable CommitId commit) {
         List<Long> offsets = List.copyOf(ids);
-        return call(done -> {
-                    if (!core.settle(offsets, outcome, commit, done))
+        return call(done -> { if (!core.settle(offsets, outcome, commit, done))
                         done.completeExceptionally(new RefusedException(
                                 ErrorCode.INVALID_RECORD_STATE,
                                 "the consumer does not hold each of these messages of \"" + queue.name()
@@ -135,10 +152,19 @@ final class DurableSubscription implements Subscription {
 
     @Override
     public CompletionStage<Optional<QueueDelivery>> pull() {
-        return keepers.catchUp(queue).thenCompose(end -> call(core::pull)).thenCompose(pulled -> pulled.map(
-                        this::readPulled)
-                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
-    }
+        return keepers.catchUp(queue, caughtUpEnd).thenCompose(end -> { caughtUpEnd = end; return call(this::startPull); })
+.thenCompose(pulled -> pulled.map(this::readPulled).orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+}
+
+private void startPull(CompletableFuture<Optional<Offer>> pulled) {
+core.pull(pulled);
+if (expectsPull) return;
+expectsPull = true;
+context.after(NEXT_PULL_WITHIN).thenRun(() -> run(() -> expectsPull = false));
+}
+
+@Override
+public OptionalLong readyAfterPull() { return ready; }
 
     @Override
     public CompletionStage<Void> close() {
@@ -207,7 +233,7 @@ final class DurableSubscription implements Subscription {
         serial.execute(() -> {
             try {
                 change.run();
-                Sync sync = core.nextSync(SteadyTime.millis());
+                Sync sync = expectsPull && core.canAwaitPull() ? null : core.nextSync(SteadyTime.millis());
                 if (sync != null) send(sync, SteadyTime.millis());
                 if (delivering == null) readNext();
             } catch (RuntimeException broken) {
@@ -222,11 +248,13 @@ final class DurableSubscription implements Subscription {
                 .ask(queue.id(), new KeeperRequest.Consume(sync))
                 .whenComplete((reply, failure) -> run(() -> {
                     if (failure != null) onUnanswered(sync, firstSentMillis, GrpcStatuses.cause(failure));
-                    else
-                        for (var complete : core.answered(sync, (KeeperReply.Synced) reply, SteadyTime.millis()))
-                            complete.call().complete(Optional.ofNullable(complete.pulled()));
-                }));
-    }
+                    else onAnswered(sync, (KeeperReply.Synced) reply); })); }
+
+private void onAnswered(Sync sync, KeeperReply.Synced reply) {
+Long count = reply.ready();
+if (core.awaits(sync)) ready = count == null ? OptionalLong.empty() : OptionalLong.of(count);
+for (var complete : core.answered(sync, reply, SteadyTime.millis())) complete.call().complete(Optional.ofNullable(complete.pulled()));
+}
 
     /** Only joining and leaving time out. In between, the consumer waits for its keeper for as long as its client does. */
     private void onUnanswered(Sync sync, long firstSentMillis, Throwable failure) {

@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.guard;
 
+import java.util.OptionalLong;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.QuotaKind;
@@ -133,4 +134,6 @@ final class GuardedSubscription implements DeliveryListener, Subscription {
     public Subscription unguarded() {
         return inner.join();
     }
+
+@Override public OptionalLong readyAfterPull() { return inner.join().readyAfterPull(); }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.door.amqp.v091.channel;
 
+import java.util.OptionalLong;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.CONNECTION_FORCED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_ALLOWED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_IMPLEMENTED;
@@ -42,7 +43,7 @@ final class Consumers implements QueueConsumer.Owner {
     static final String DIRECT_REPLY_TO = "amq.rabbitmq.reply-to";
 
     /** A subscription for {@code basic.get} stays at least this long, so that a loop of gets does not start one for each message. */
-    private static final long PULLER_MILLIS = 500;
+    private static final long PULLER_MILLIS = 5_000;
 
     private static final long CONSUMER_BYTES = 2 << 10;
     private static final long DELIVERY_BYTES = 112;
@@ -342,9 +343,9 @@ final class Consumers implements QueueConsumer.Owner {
 
     private CompletionStage<Void> answer(QueueConsumer puller, Optional<QueueDelivery> pulled, boolean noAck) {
         if (pulled.isEmpty()) return channel.then(ChannelContext.DONE, now -> gotNothing(puller));
-        return channel.then(
-                channel.queues().describe(puller.queue),
-                queue -> got(puller, pulled.get(), noAck, queue.counts().ready()));
+        OptionalLong known = puller.subscription().readyAfterPull();
+CompletionStage<Long> remaining = known.isPresent() ? completedFuture(known.getAsLong()) : channel.queues().describe(puller.queue).thenApply(queue -> queue.counts().ready());
+return channel.then(remaining, count -> got(puller, pulled.get(), noAck, count));
     }
 
     private void gotNothing(QueueConsumer puller) {
