@@ -30,6 +30,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,11 +88,18 @@ class DurableQueuesTest {
         node = new EmbeddedNode(
                 folder,
                 Map.of(
-                        "akkord.queue.report-interval", "500ms",
-                        "akkord.queue.snapshot-every", "40",
-                        "akkord.queue.message-bytes-max", "3MiB",
-                        "akkord.queue.segment-bytes", "4MiB",
-                        "broker.log.segment.delete.delay.ms", "0"));
+                        "akkord.queue.report-interval",
+                        "500ms",
+                        "akkord.queue.snapshot-every",
+                        "40",
+                        "akkord.queue.message-bytes-max",
+                        "3MiB",
+                        "akkord.queue.segment-bytes",
+                        "4MiB",
+                        "broker.log.cleaner.backoff.ms",
+                        "200",
+                        "broker.log.segment.delete.delay.ms",
+                        "0"));
         admin = Admin.create(node.kafka("admin"));
     }
 
@@ -320,6 +328,33 @@ class DurableQueuesTest {
         assertThat(counts("paced"))
                 .extracting(QueueCounts::ready, QueueCounts::held)
                 .containsExactly(1L, 2L);
+    }
+
+    @Test
+    void settledMessagesLeaveTheDiskWhileOlderOnesAreHeld() throws Exception {
+        declare("sparse", QueueOptions.builder());
+        Inbox worker = new Inbox(queues, "sparse", 10);
+        List<String> held = new ArrayList<>();
+        for (int round = 0; round < 40; round++) {
+            publish("sparse", message("small " + round), message("x".repeat(1 << 20)));
+            if (round % 10 == 0) held.add(Inbox.body(worker.next()));
+            else worker.accept(1);
+            worker.accept(1);
+        }
+
+        Eventually.holds(
+                "two full segments are left", WITHIN, () -> bytesIn(node.folder.toFile(), "sparse-0") < 9 << 20);
+        assertThat(bytesIn(node.folder.toFile(), "sparse-0")).isPositive();
+        await(worker.subscription.close());
+        assertThat(new Inbox(queues, "sparse", 10).accept(held.size())).isEqualTo(held);
+    }
+
+    private static long bytesIn(File file, String partition) {
+        File[] children = file.listFiles();
+        if (children == null) return file.getPath().contains(partition) ? file.length() : 0;
+        return Arrays.stream(children)
+                .mapToLong(child -> bytesIn(child, partition))
+                .sum();
     }
 
     @Test

@@ -1,10 +1,5 @@
 package akkord.actors.partition;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import akkord.protocol.queue.keeper.UnsettledOffsets;
-import akkord.protocol.domain.TopicId;
 import akkord.actors.partition.storage.LogTurn;
 import akkord.persistence.log.CompactionBudget;
 import akkord.persistence.log.CompactionResult;
@@ -13,16 +8,21 @@ import akkord.persistence.log.LogCompaction.Step;
 import akkord.persistence.log.compaction.Cleanable;
 import akkord.persistence.log.file.DiskRate;
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.PartitionCommand.ReportBadBatch;
+import akkord.protocol.queue.keeper.UnsettledOffsets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,14 +41,14 @@ public final class Compactor implements AutoCloseable {
     private static final int BATCH_SHARE_OF_HEAP = 16;
 
     /** Only its keeper knows how dirty a queue is, so each queue gets a turn after every back-off. */
-private static final Cleanable QUEUE = new Cleanable(0, 0, 0, 0, true);
+    private static final Cleanable QUEUE = new Cleanable(0, 0, 0, 0, true);
 
-private record Due(LogCompaction log, PartitionHandle handle, Cleanable cleanable) {}
+    private record Due(LogCompaction log, PartitionHandle handle, Cleanable cleanable) {}
 
     private final PartitionContext context;
     private final BooleanSupplier allowed;
     private final Function<TopicId, CompletionStage<UnsettledOffsets>> keepers;
-private final DiskRate rate;
+    private final DiskRate rate;
 
     // guarded by this
 
@@ -65,18 +65,25 @@ private final DiskRate rate;
     private int threads;
     private boolean closed;
 
-    private Compactor(PartitionContext context, BooleanSupplier allowed, Function<TopicId, CompletionStage<UnsettledOffsets>> keepers) { this.keepers = keepers;
+    private Compactor(
+            PartitionContext context,
+            BooleanSupplier allowed,
+            Function<TopicId, CompletionStage<UnsettledOffsets>> keepers) {
+        this.keepers = keepers;
         this.allowed = allowed;
         this.context = context;
         this.rate = DiskRate.of(() -> settings().decimal("log.cleaner.io.max.bytes.per.second"));
     }
 
     /**
- * @param allowed asked before each pass
- * @param keepers asks a queue's keeper, and fails after a timeout
- */
-public static Compactor start(PartitionContext context, BooleanSupplier allowed, Function<TopicId, CompletionStage<UnsettledOffsets>> keepers) {
-Compactor compactor = new Compactor(context, allowed, keepers);
+     * @param allowed asked before each pass
+     * @param keepers asks a queue's keeper, and fails after a timeout
+     */
+    public static Compactor start(
+            PartitionContext context,
+            BooleanSupplier allowed,
+            Function<TopicId, CompletionStage<UnsettledOffsets>> keepers) {
+        Compactor compactor = new Compactor(context, allowed, keepers);
         if (context.brokerSettings().file().flag("log.cleaner.enable")) compactor.begin(0);
         return compactor;
     }
@@ -161,7 +168,8 @@ Compactor compactor = new Compactor(context, allowed, keepers);
 
     private @Nullable Due due(LogCompaction log) {
         PartitionHandle handle = context.registry().handle(log.partition());
-        if (handle == null) return null; if (log.isLongQueue()) return new Due(log, handle, QUEUE);
+        if (handle == null) return null;
+        if (log.isLongQueue()) return new Due(log, handle, QUEUE);
         try {
             long lastStableOffset = handle.view().lastStableOffset();
             Cleanable cleanable = log.look(lastStableOffset);
@@ -182,10 +190,13 @@ Compactor compactor = new Compactor(context, allowed, keepers);
         LogCompaction log = due.log();
         try {
             Turns turns = new Turns(due.handle(), allowed);
-boolean isQueue = due.cleanable().equals(QUEUE);
-CompactionResult result = isQueue ? log.removeSettled(turns, budget(), () -> unsettled(due.handle())) : log.run(turns, budget());
-if (result == null || isQueue) backOff(log);
-if (result != null) LOG.atDebug()
+            boolean isQueue = due.cleanable().equals(QUEUE);
+            CompactionResult result = isQueue
+                    ? log.removeSettled(turns, budget(), () -> unsettled(due.handle()))
+                    : log.run(turns, budget());
+            if (result == null || isQueue) backOff(log);
+            if (result != null)
+                LOG.atDebug()
                         .addKeyValue("partition", log.partition())
                         .log(
                                 "compacted up to offset {}: {} bytes were {}",
@@ -210,17 +221,18 @@ if (result != null) LOG.atDebug()
     }
 
     /** Asks the queue's keeper. Returns null if it does not answer, or knows a leader that this replica has not followed yet. */
-private @Nullable UnsettledOffsets unsettled(PartitionHandle queue) {
-try {
-UnsettledOffsets known = keepers.apply(queue.view().topicId()).toCompletableFuture().join();
-return known.leaderEpoch() <= queue.view().leaderEpoch() ? known : null;
-} catch (CompletionException unanswered) {
-LOG.debug("{} is not compacted now: {}", queue.view().partition(), unanswered.getMessage());
-return null;
-}
-}
+    private @Nullable UnsettledOffsets unsettled(PartitionHandle queue) {
+        try {
+            UnsettledOffsets known =
+                    keepers.apply(queue.view().topicId()).toCompletableFuture().join();
+            return known.leaderEpoch() <= queue.view().leaderEpoch() ? known : null;
+        } catch (CompletionException unanswered) {
+            LOG.debug("{} is not compacted now: {}", queue.view().partition(), unanswered.getMessage());
+            return null;
+        }
+    }
 
-private CompactionBudget budget() {
+    private CompactionBudget budget() {
         BrokerSettings settings = settings();
         long heap = Runtime.getRuntime().maxMemory();
         long keys = Math.min(settings.number("log.cleaner.dedupe.buffer.size"), heap / KEYS_SHARE_OF_HEAP);

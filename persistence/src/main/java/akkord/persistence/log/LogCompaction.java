@@ -1,24 +1,24 @@
 package akkord.persistence.log;
 
-import java.util.function.Supplier;
-import akkord.protocol.queue.keeper.UnsettledOffsets;
-import akkord.persistence.log.compaction.UnsettledRecords;
-import akkord.persistence.log.compaction.BatchRule;
-import akkord.protocol.offsets.OffsetSet;
 import akkord.persistence.log.checkpoint.RecoveryPoint;
+import akkord.persistence.log.compaction.BatchRule;
 import akkord.persistence.log.compaction.Cleanable;
 import akkord.persistence.log.compaction.CompactionState;
 import akkord.persistence.log.compaction.Producers;
 import akkord.persistence.log.compaction.SegmentGroups;
 import akkord.persistence.log.compaction.Survivors;
+import akkord.persistence.log.compaction.UnsettledRecords;
 import akkord.protocol.codec.RecordSieve;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.OffsetOutOfRangeException;
+import akkord.protocol.queue.keeper.UnsettledOffsets;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,12 +67,13 @@ public final class LogCompaction {
     private final OpenLog log;
     private final LogAppender appender;
     private final CompactedSegments compacted;
-private final SparseSegments sparse;
+    private final SparseSegments sparse;
 
     LogCompaction(OpenLog log, LogAppender appender, CompactedSegments compacted) {
         this.log = log;
         this.appender = appender;
-        this.compacted = compacted; this.sparse = new SparseSegments(log);
+        this.compacted = compacted;
+        this.sparse = new SparseSegments(log);
     }
 
     public TopicPartition partition() {
@@ -149,41 +150,52 @@ private final SparseSegments sparse;
         Cleanable range = dueRange(look(start.state(), Math.min(start.lastStableOffset(), start.limit())), start.all());
         if (range == null) return null;
         return unlessOutdated(start, () -> compact(start, range, owner, budget));
-}
+    }
 
-/** Whether the log belongs to a queue, and has enough segments for {@link #removeSettled}. */
-public boolean isLongQueue() { return log.settings().isQueue() && log.state().segments().length > 2; }
+    /** Whether the log belongs to a queue, and has enough segments for {@link #removeSettled}. */
+    public boolean isLongQueue() {
+        return log.settings().isQueue() && log.state().segments().length > 2;
+    }
 
-/**
- * Runs one pass that removes a queue's settled messages (decision 54). Returns null if no segment is worth it. Segments up to the oldest
- * unsettled message are left out, because the leader deletes them whole.
- *
- * @param keeper asks the queue's keeper, and returns null if that has no answer for this replica
- */
-public @Nullable CompactionResult removeSettled(Owner owner, CompactionBudget budget, Supplier<@Nullable UnsettledOffsets> keeper) throws IOException {
-compacted.deleteReplaced();
-int truncations = compacted.truncations();
-UnsettledOffsets known = keeper.get();
-if (known == null || known.offsets().isEmpty()) return null;
-OffsetSet unsettled = known.offsets();
-if (unsettled.size() == known.below() - unsettled.first()) return null;
-Start start = begin(owner);
-if (start == null || start.truncations() != truncations) return null;
-long agreed = Math.min(known.below(), log.reader.endOffsetForEpoch(known.leaderEpoch()).endOffset());
-long below = Math.min(agreed, Math.min(start.lastStableOffset(), start.limit()));
-List<ClosedSegment> segments = ClosedSegment.upTo(start.state(), below).stream().filter(one -> one.baseOffset() > unsettled.first()).toList();
-BatchRule rule = new UnsettledRecords(unsettled, start.producers(), new RecordSieve(budget.decompressedBytesMax()));
-return unlessOutdated(start, () -> {
-List<List<ClosedSegment>> groups = sparse.groups(segments, unsettled, rule, budget);
-return groups.isEmpty() ? null : rewrite(groups, rule, below, start, owner, budget);
-});
-}
+    /**
+     * Runs one pass that removes a queue's settled messages (decision 54). Returns null if no segment is worth it. Segments up to the oldest
+     * unsettled message are left out, because the leader deletes them whole.
+     *
+     * @param keeper asks the queue's keeper, and returns null if that has no answer for this replica
+     */
+    public @Nullable CompactionResult removeSettled(
+            Owner owner, CompactionBudget budget, Supplier<@Nullable UnsettledOffsets> keeper) throws IOException {
+        compacted.deleteReplaced();
+        int truncations = compacted.truncations();
+        UnsettledOffsets known = keeper.get();
+        if (known == null || known.offsets().isEmpty()) return null;
+        OffsetSet unsettled = known.offsets();
+        if (unsettled.size() == known.below() - unsettled.first()) return null;
+        Start start = begin(owner);
+        if (start == null || start.truncations() != truncations) return null;
+        long agreed = Math.min(
+                known.below(), log.reader.endOffsetForEpoch(known.leaderEpoch()).endOffset());
+        long below = Math.min(agreed, Math.min(start.lastStableOffset(), start.limit()));
+        List<ClosedSegment> segments = ClosedSegment.upTo(start.state(), below).stream()
+                .filter(one -> one.baseOffset() > unsettled.first())
+                .toList();
+        BatchRule rule =
+                new UnsettledRecords(unsettled, start.producers(), new RecordSieve(budget.decompressedBytesMax()));
+        return unlessOutdated(start, () -> {
+            List<List<ClosedSegment>> groups = sparse.groups(segments, unsettled, rule, budget);
+            return groups.isEmpty() ? null : rewrite(groups, rule, below, start, owner, budget);
+        });
+    }
 
-private interface Pass { @Nullable CompactionResult run() throws IOException; }
+    private interface Pass {
+        @Nullable
+        CompactionResult run() throws IOException;
+    }
 
-/** Runs the pass, and returns null if it fails because the log was truncated or has deleted segments. */
-private @Nullable CompactionResult unlessOutdated(Start start, Pass pass) throws IOException {
-try { return pass.run();
+    /** Runs the pass, and returns null if it fails because the log was truncated or has deleted segments. */
+    private @Nullable CompactionResult unlessOutdated(Start start, Pass pass) throws IOException {
+        try {
+            return pass.run();
         } catch (NoSuchFileException | OffsetOutOfRangeException gone) {
             boolean deletedByRetention =
                     log.state().logStartOffset() > start.state().logStartOffset();
@@ -249,15 +261,24 @@ try { return pass.run();
                 log.nowMillis(),
                 settings().deleteRetentionMillis(),
                 start.all().compactedBelow());
-        List<List<ClosedSegment>> groups = SegmentGroups.of(segmentsBelow(start, mappedBelow), log.settings().segmentBytes(), spanMillisMax());
-CompactionResult result = rewrite(groups, survivors, mappedBelow, start, owner, budget);
-return result != null && compacted.finishPass(survivors.state(), start.truncations()) ? result : null;
-}
+        List<List<ClosedSegment>> groups = SegmentGroups.of(
+                segmentsBelow(start, mappedBelow), log.settings().segmentBytes(), spanMillisMax());
+        CompactionResult result = rewrite(groups, survivors, mappedBelow, start, owner, budget);
+        return result != null && compacted.finishPass(survivors.state(), start.truncations()) ? result : null;
+    }
 
-/** Replaces each group by one segment. Returns null if the log has changed meanwhile. */
-private @Nullable CompactionResult rewrite(List<List<ClosedSegment>> groups, BatchRule rule, long below, Start start, Owner owner, CompactionBudget budget) throws IOException {
-long before = 0; long after = 0;
-for (List<ClosedSegment> group : groups) {
+    /** Replaces each group by one segment. Returns null if the log has changed meanwhile. */
+    private @Nullable CompactionResult rewrite(
+            List<List<ClosedSegment>> groups,
+            BatchRule rule,
+            long below,
+            Start start,
+            Owner owner,
+            CompactionBudget budget)
+            throws IOException {
+        long before = 0;
+        long after = 0;
+        for (List<ClosedSegment> group : groups) {
             long bytes = group.stream().mapToLong(ClosedSegment::bytes).sum();
             before += bytes;
             rule.intoOneSegment(bytes);

@@ -260,7 +260,8 @@ public final class LogEnvironment implements AutoCloseable {
     /** The compaction of each open log of a compacted topic or a long queue. */
     public List<LogCompaction> compacted() {
         return open.stream()
-                .filter(log -> log.settings().cleanupPolicy().compacts() || log.compaction().isLongQueue())
+                .filter(log -> log.settings().cleanupPolicy().compacts()
+                        || log.compaction().isLongQueue())
                 .map(PartitionLog::compaction)
                 .toList();
     }

@@ -1,9 +1,5 @@
 package akkord.persistence.log;
 
-import java.util.function.Supplier;
-import akkord.protocol.queue.keeper.UnsettledOffsets;
-import akkord.protocol.offsets.Span;
-import akkord.protocol.offsets.OffsetSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,8 +9,11 @@ import akkord.persistence.log.file.DiskRate;
 import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.config.TopicSettings;
+import akkord.protocol.offsets.OffsetSet;
+import akkord.protocol.offsets.Span;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LogSlice;
+import akkord.protocol.queue.keeper.UnsettledOffsets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -29,6 +28,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,30 +130,34 @@ class CompactionTest {
     }
 
     @Test
-void aQueueLosesOnlyTheMessagesThatItsKeeperKnowsAsSettled() throws IOException {
-TopicSettings settings = TestLogs.settings("segment.bytes", "2000");
-OffsetSet unsettled = new OffsetSet();
-List.of(0L, 101L, 250L).forEach(unsettled::add);
-unsettled.add(new Span(400, 100));
-try (LogEnvironment environment = TestLogs.environment(folder, new CrashCamera(folder))) {
-PartitionLog log = environment.openLog(TestLogs.PARTITION, TestLogs.TOPIC, settings);
-write(log, 0, 400);
-// A later leader has given the offsets from 800 on to messages that the keeper does not know.
-for (long offset = 800; offset < 1_000; offset++)
-  log.append(new ByteBuffer[] {KeyedRecords.batch(List.of(record(offset)), BatchCompression.NONE, 0)}, 1);
-Supplier<UnsettledOffsets> keeper = () -> new UnsettledOffsets(unsettled, 1_000, 0);
-assertThat(log.compaction().removeSettled(new Directly(log), MEANS, keeper)).isNotNull();
-assertThat(log.compaction().removeSettled(new Directly(log), MEANS, keeper)).as("a second pass").isNull();
-}
-try (LogEnvironment environment = TestLogs.environment(folder, new CrashCamera(folder))) {
-List<Keyed> left = KeyedRecords.committed(environment.openLog(TestLogs.PARTITION, TestLogs.TOPIC, settings), 0, 1_000);
-unsettled.add(new Span(800, 200));
-unsettled.forEach(offset -> assertThat(left).contains(record(offset)));
-assertThat(left).hasSizeLessThan(450);
-}
-}
+    void aQueueLosesOnlyTheMessagesThatItsKeeperKnowsAsSettled() throws IOException {
+        TopicSettings settings = TestLogs.settings("segment.bytes", "2000");
+        OffsetSet unsettled = new OffsetSet();
+        List.of(0L, 101L, 250L).forEach(unsettled::add);
+        unsettled.add(new Span(400, 100));
+        try (LogEnvironment environment = TestLogs.environment(folder, new CrashCamera(folder))) {
+            PartitionLog log = environment.openLog(TestLogs.PARTITION, TestLogs.TOPIC, settings);
+            write(log, 0, 400);
+            // A later leader has given the offsets from 800 on to messages that the keeper does not know.
+            for (long offset = 800; offset < 1_000; offset++)
+                log.append(new ByteBuffer[] {KeyedRecords.batch(List.of(record(offset)), BatchCompression.NONE, 0)}, 1);
+            Supplier<UnsettledOffsets> keeper = () -> new UnsettledOffsets(unsettled, 1_000, 0);
+            assertThat(log.compaction().removeSettled(new Directly(log), MEANS, keeper))
+                    .isNotNull();
+            assertThat(log.compaction().removeSettled(new Directly(log), MEANS, keeper))
+                    .as("a second pass")
+                    .isNull();
+        }
+        try (LogEnvironment environment = TestLogs.environment(folder, new CrashCamera(folder))) {
+            List<Keyed> left =
+                    KeyedRecords.committed(environment.openLog(TestLogs.PARTITION, TestLogs.TOPIC, settings), 0, 1_000);
+            unsettled.add(new Span(800, 200));
+            unsettled.forEach(offset -> assertThat(left).contains(record(offset)));
+            assertThat(left).hasSizeLessThan(450);
+        }
+    }
 
-/** To and fro between two folders of its node; its segments are replaced when they have been copied. */
+    /** To and fro between two folders of its node; its segments are replaced when they have been copied. */
     @Test
     void aLogIsCompactedWhileItMoves() throws IOException {
         try (TwoFolders f = new TwoFolders(folder)) {

@@ -42,7 +42,7 @@ public enum Feature {
     QUEUE_CLOSING(
             5, "closing a queue before it is deleted, and durable queues that are deleted with their last consumer"),
     QUEUE_COMPACTION(5, "removing settled messages behind an unsettled one"),
-QUEUE_COPIES(5, "queues that recognize a repeated dead letter"),
+    QUEUE_COPIES(5, "queues that recognize a repeated dead letter"),
     QUEUE_COMMITS(5, "atomic commits of messages and acknowledgements in queues"),
     MQTT_RETAINED_FROM_LOG(5, "MQTT's retained messages in the order of their topic"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes"),

@@ -58,10 +58,15 @@ public final class OffsetSet {
     }
 
     public void addAll(OffsetSet other) {
-other.pages.forEach((number, added) -> { BitSet page = page(number); size -= page.cardinality(); page.or(added); size += page.cardinality(); });
-}
+        other.pages.forEach((number, added) -> {
+            BitSet page = page(number);
+            size -= page.cardinality();
+            page.or(added);
+            size += page.cardinality();
+        });
+    }
 
-/** False if the set did not have it. */
+    /** False if the set did not have it. */
     public boolean remove(long offset) {
         BitSet page = pages.get(offset >> PAGE_SHIFT);
         if (page == null || !page.get(bit(offset))) return false;

@@ -274,7 +274,8 @@ final class NodeStart {
                 effective,
                 checked.store(),
                 new TierPlane.Inside(settings.nodeId(), checked.data().path(), live, cache, logs, events, clock));
-        QueuePlane queues = new QueuePlane(actors, effective, cache, settings.nodeId());PartitionPlane partitions = partitions(
+        QueuePlane queues = new QueuePlane(actors, effective, cache, settings.nodeId());
+        PartitionPlane partitions = partitions(
                 actors, logs, events, cache, replicas.replication(), checked.notes(), coordinators::get, tiers, queues);
         NodeImage process =
                 self(checked.addresses(), checked.listeners(), checked.notes().incarnation());
@@ -486,7 +487,9 @@ final class NodeStart {
             Replication replication,
             ProcessNotes ofThisProcess,
             Supplier<TransactionAccess> coordinators,
-            TierPlane tiers, QueuePlane queues) { PartitionContext context = new PartitionContext(
+            TierPlane tiers,
+            QueuePlane queues) {
+        PartitionContext context = new PartitionContext(
                 settings.nodeId(),
                 new SegmentLogs(logs),
                 live,

@@ -62,7 +62,11 @@ final class PartitionPlane {
     }
 
     static PartitionPlane start(
-            ActorSystem<?> system, NodeSettings settings, PartitionContext context, MetadataCache cache, QueuePlane queues) {
+            ActorSystem<?> system,
+            NodeSettings settings,
+            PartitionContext context,
+            MetadataCache cache,
+            QueuePlane queues) {
         ActorRef<ShardingEnvelope<PartitionCommand>> region = PartitionSharding.start(
                 system, replica -> replica(context, cache, replica), Partition.dispatcher(), StopWithShard.STOP);
         RequestedPartitions requested =
@@ -91,7 +95,8 @@ final class PartitionPlane {
         Compactor compactor = Compactor.start(
                 context,
                 () -> cache.image().allows(Feature.COMPACTION)
-                        && BackupHolds.of(system).allowCompaction(), queues::unsettled);
+                        && BackupHolds.of(system).allowCompaction(),
+                queues::unsettled);
         return new PartitionPlane(settings, context, reconciliation, compactor);
     }
 

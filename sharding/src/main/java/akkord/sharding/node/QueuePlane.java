@@ -1,9 +1,5 @@
 package akkord.sharding.node;
 
-import akkord.protocol.metadata.Feature;
-import akkord.protocol.offsets.OffsetSet;
-import akkord.protocol.queue.keeper.UnsettledOffsets;
-import akkord.protocol.domain.TopicId;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
@@ -12,13 +8,17 @@ import akkord.actors.queue.QueueContext;
 import akkord.actors.queue.QueueSettings;
 import akkord.persistence.journal.ReplicatedJournal;
 import akkord.protocol.controller.ControllerAccess;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.keeper.KeeperAccess;
+import akkord.protocol.queue.keeper.UnsettledOffsets;
 import akkord.protocol.services.queue.durable.DurableQueues;
 import akkord.protocol.services.queue.wiring.QueueServices;
 import akkord.sharding.group.FirstUse;
@@ -73,12 +73,13 @@ final class QueuePlane {
     }
 
     /** Asks a queue's keeper which messages compaction must keep. */
-CompletionStage<UnsettledOffsets> unsettled(TopicId queue) {
-return metadata.image().allows(Feature.QUEUE_COMPACTION) ? UnsettledOffsets.read(access(), queue)
- : CompletableFuture.completedFuture(new UnsettledOffsets(new OffsetSet(), 0, -1));
-}
+    CompletionStage<UnsettledOffsets> unsettled(TopicId queue) {
+        return metadata.image().allows(Feature.QUEUE_COMPACTION)
+                ? UnsettledOffsets.read(access(), queue)
+                : CompletableFuture.completedFuture(new UnsettledOffsets(new OffsetSet(), 0, -1));
+    }
 
-void connect(ControllerAccess controller, CompletionStage<QueueServices> services) {
+    void connect(ControllerAccess controller, CompletionStage<QueueServices> services) {
         services.thenAccept(built -> wiring.complete(new Wiring(controller, built)));
     }
 

@@ -81,7 +81,7 @@ final class Dispatcher {
         presence.silentTicks = 0;
         presence.priority = sync.priority();
         presence.room = sync.room();
-        hasPriorities |= sync.priority() != 0;
+        hasPriorities |= sync.priority() != 0 && !sync.onlyPulls();
         Request replaced = removeRequest(holder.id);
         if (replaced != null)
             out.refuse(replaced.to, ErrorCode.COORDINATOR_NOT_AVAILABLE, "the consumer has sent a later request");
@@ -140,7 +140,7 @@ final class Dispatcher {
                     to,
                     ErrorCode.GROUP_MAX_SIZE_REACHED,
                     "the queue has " + limits.consumersMax() + " consumers already (akkord.queue.consumers-max)");
-        else if (hasListener(holder -> holder.exclusive))
+        else if (!sync.onlyPulls() && hasListener(holder -> holder.exclusive))
             out.refuse(to, Condition.EXCLUSIVE_CONSUMER, "the queue has an exclusive consumer");
         else if (sync.exclusive() && hasListener(holder -> true))
             out.refuse(to, Condition.EXCLUSIVE_CONSUMER, "the queue has consumers, so none can be exclusive");
@@ -188,14 +188,15 @@ final class Dispatcher {
         for (Holder holder : state.consumers())
             if (only == null
                     && (singleActiveConsumer
-                            ? holder.listens || !holder.held.isEmpty()
+                            ? holder.listens || (!holder.held.isEmpty() && presence(holder).priority != Sync.ONLY_PULLS)
                             : holder.listens && holder.exclusive)) only = holder;
         List<Request> candidates = new ArrayList<>();
         for (Map<String, Request> requests : List.of(polls, urgent))
             for (Request request : requests.values())
                 if (request.sync.room() > 0
                         && request.sync.lastGrant() >= request.holder.grant
-                        && (only == null || only == request.holder)) candidates.add(request);
+                        && (only == null || only == request.holder || request.sync.onlyPulls()))
+                    candidates.add(request);
         candidates.sort(Comparator.comparingLong(request -> request.presence.lastTurn));
         if (hasPriorities && only == null) {
             int awaited = highestAwaitedPriority(candidates);
@@ -268,7 +269,13 @@ final class Dispatcher {
                 if (request.holder.held.contains(offset))
                     Offer.append(offers, offset, state.backlog().mark(offset));
             });
-        out.answer(request.to, new KeeperReply.Synced(request.holder.grant, offers, limits.leaseMillis(), state.backlog().readyCount()));
+        out.answer(
+                request.to,
+                new KeeperReply.Synced(
+                        request.holder.grant,
+                        offers,
+                        limits.leaseMillis(),
+                        state.backlog().readyCount()));
     }
 
     private void refuseEnded(Consumer<KeeperReply> to) {

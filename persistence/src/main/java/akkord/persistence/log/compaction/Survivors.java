@@ -90,7 +90,8 @@ public final class Survivors implements BatchRule {
      * Announces that the next batches, {@code bytes} in all, become one segment. Delete horizons take room and a segment cannot
      * exceed 2 GiB, so tombstones in a segment of almost that size get no horizon until it has shrunk.
      */
-    @Override public void intoOneSegment(long bytes) {
+    @Override
+    public void intoOneSegment(long bytes) {
         mayGrow = bytes <= GROWING_BYTES_MAX;
     }
 
@@ -99,7 +100,8 @@ public final class Survivors implements BatchRule {
      * @param at the position of a whole batch with a valid checksum
      * @param aborted whether the batch belongs to an aborted transaction
      */
-    @Override public Left of(ByteBuffer batches, int at, boolean aborted) throws IOException {
+    @Override
+    public Left of(ByteBuffer batches, int at, boolean aborted) throws IOException {
         if (RecordBatch.baseOffset(batches, at) >= mappedBelow) return Left.SAME;
         batchHorizonMillis = RecordBatch.hasDeleteHorizon(batches, at)
                 ? RecordBatch.baseTimestamp(batches, at)
@@ -115,7 +117,8 @@ public final class Survivors implements BatchRule {
     }
 
     /** The part that is kept of a removed batch that is the last of its segment: its header, or all of a marker. */
-    @Override public ByteBuffer remainder(ByteBuffer batches, int at) {
+    @Override
+    public ByteBuffer remainder(ByteBuffer batches, int at) {
         return RecordBatch.isControl(batches, at)
                 ? copy(batches, at)
                 : outsideTransaction(RecordSieve.emptied(batches, at));

@@ -169,13 +169,14 @@ public final class ConsumerCore<C> {
     }
 
     /** Whether the next request would hold only acknowledgements of pulled messages, or nothing, so that it could go with the next pull. */
-public boolean canAwaitPull() {
-if (prefetch > 0 || !unused.isEmpty() || !granted.isEmpty()) return false;
-for (Call<C> call : waiting) if (call.kind != Kind.SETTLE || call.outcome != Outcome.ACK || call.commit != null) return false;
-return true;
-}
+    public boolean canAwaitPull() {
+        if (prefetch > 0 || !unused.isEmpty() || !granted.isEmpty()) return false;
+        for (Call<C> call : waiting)
+            if (call.kind != Kind.SETTLE || call.outcome != Outcome.ACK || call.commit != null) return false;
+        return true;
+    }
 
-public boolean awaits(Sync sync) {
+    public boolean awaits(Sync sync) {
         return unanswered != null && unanswered.number() == sync.number();
     }
 

@@ -1,9 +1,9 @@
 package akkord.protocol.queue.keeper;
 
-import org.jspecify.annotations.Nullable;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.queue.QueueCounts;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The replies of a queue's keeper. */
 public sealed interface KeeperReply extends KeeperMessage {
@@ -17,8 +17,15 @@ public sealed interface KeeperReply extends KeeperMessage {
      * @param leaseMillis for how long after the request was sent no other consumer gets this one's messages
      * @param ready how many messages are ready after the grant; null from a node of 0.3.0
      */
-    record Synced(long grant, List<Offer> offers, long leaseMillis, @Nullable Long ready) implements KeeperReply {
-public Synced(long grant, List<Offer> offers, long leaseMillis) { this(grant, offers, leaseMillis, null); } }
+    record Synced(
+            long grant,
+            List<Offer> offers,
+            long leaseMillis,
+            @Nullable Long ready) implements KeeperReply {
+        public Synced(long grant, List<Offer> offers, long leaseMillis) {
+            this(grant, offers, leaseMillis, null);
+        }
+    }
 
     /**
      * @param start every message below it is finished, so the log may delete it

@@ -48,11 +48,18 @@ public record Sync(
         this(consumer, process, number, step, listens, exclusive, priority, lastGrant, room, settlements, unused, null);
     }
 
+    /** The priority of a consumer that will never listen. As in RabbitMQ, it may pull beside an exclusive or single active consumer. */
+    public static final int ONLY_PULLS = Integer.MIN_VALUE;
+
     /** The most messages in one grant. */
     public static final int GRANT_MAX = 500;
 
     /** The most offsets that one request settles. */
     public static final int SETTLED_MAX = 2_000;
+
+    public boolean onlyPulls() {
+        return priority == ONLY_PULLS && !listens;
+    }
 
     public enum Step {
         JOIN,

@@ -12,18 +12,18 @@ import java.util.concurrent.CompletionStage;
  */
 public record UnsettledOffsets(OffsetSet offsets, long below, int leaderEpoch) {
 
-/** Reads the offsets in parts, and ends early if the leader changes between two parts. */
-public static CompletionStage<UnsettledOffsets> read(KeeperAccess keepers, TopicId queue) {
-return new UnsettledOffsets(new OffsetSet(), 0, -1).readOn(keepers, queue);
-}
+    /** Reads the offsets in parts, and ends early if the leader changes between two parts. */
+    public static CompletionStage<UnsettledOffsets> read(KeeperAccess keepers, TopicId queue) {
+        return new UnsettledOffsets(new OffsetSet(), 0, -1).readOn(keepers, queue);
+    }
 
-private CompletionStage<UnsettledOffsets> readOn(KeeperAccess keepers, TopicId queue) {
-return keepers.ask(queue, new KeeperRequest.ListUnfinished(below)).thenCompose(reply -> {
-KeeperReply.Unfinished part = (KeeperReply.Unfinished) reply;
-if (below > 0 && part.leaderEpoch() != leaderEpoch) return CompletableFuture.completedFuture(this);
-offsets.addAll(OffsetSet.fromBytes(part.offsets()));
-UnsettledOffsets read = new UnsettledOffsets(offsets, part.below(), part.leaderEpoch());
-return part.isLast() ? CompletableFuture.completedFuture(read) : read.readOn(keepers, queue);
-});
-}
+    private CompletionStage<UnsettledOffsets> readOn(KeeperAccess keepers, TopicId queue) {
+        return keepers.ask(queue, new KeeperRequest.ListUnfinished(below)).thenCompose(reply -> {
+            KeeperReply.Unfinished part = (KeeperReply.Unfinished) reply;
+            if (below > 0 && part.leaderEpoch() != leaderEpoch) return CompletableFuture.completedFuture(this);
+            offsets.addAll(OffsetSet.fromBytes(part.offsets()));
+            UnsettledOffsets read = new UnsettledOffsets(offsets, part.below(), part.leaderEpoch());
+            return part.isLast() ? CompletableFuture.completedFuture(read) : read.readOn(keepers, queue);
+        });
+    }
 }

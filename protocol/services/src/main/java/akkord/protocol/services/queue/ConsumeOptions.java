@@ -1,5 +1,7 @@
 package akkord.protocol.services.queue;
 
+import akkord.protocol.queue.keeper.Sync;
+
 /**
  * The options of one consumer.
  *
@@ -10,6 +12,9 @@ package akkord.protocol.services.queue;
 public record ConsumeOptions(int prefetch, boolean exclusive, int priority) {
 
     public static final int UNLIMITED = Integer.MAX_VALUE;
+
+    /** For {@code basic.get}, which an exclusive or single active consumer does not hinder. */
+    public static final ConsumeOptions ONLY_PULLS = new ConsumeOptions(0, false, Sync.ONLY_PULLS);
 
     public ConsumeOptions(int prefetch, boolean exclusive) {
         this(prefetch, exclusive, 0);

@@ -1,9 +1,9 @@
 package akkord.protocol.services.queue;
 
-import java.util.OptionalLong;
 import akkord.protocol.queue.Outcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -29,9 +29,11 @@ public interface Subscription {
     CompletionStage<Optional<QueueDelivery>> pull();
 
     /** Returns how many messages were ready after the last {@link #pull}, if the consumer knows that without asking the queue. */
-default OptionalLong readyAfterPull() { return OptionalLong.empty(); }
+    default OptionalLong readyAfterPull() {
+        return OptionalLong.empty();
+    }
 
-/** Ends the consumer after the earlier calls, and requeues the messages that it still holds. May be called again. */
+    /** Ends the consumer after the earlier calls, and requeues the messages that it still holds. May be called again. */
     CompletionStage<Void> close();
 
     /**

@@ -1,7 +1,5 @@
 package akkord.protocol.services.queue.durable;
 
-import java.time.Duration;
-import java.util.OptionalLong;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
@@ -22,9 +20,11 @@ import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.Subscription;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.util.concurrent.MoreExecutors;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class DurableSubscription implements Subscription {
 
     /** For at most this long after a pull, acknowledgements wait for the next pull, and share its write of the journal. */
-private static final Duration NEXT_PULL_WITHIN = Duration.ofMillis(20);
+    private static final Duration NEXT_PULL_WITHIN = Duration.ofMillis(20);
 
-private final DurableContext context;
+    private final DurableContext context;
     private final KeeperCalls keepers;
     private final MessageReader reader;
     private final StoredQueue queue;
@@ -59,12 +59,11 @@ private final DurableContext context;
 
     private long reads;
 
-/** The end of the log at the last pull. The keeper knows all messages below it. */
-private volatile long caughtUpEnd = -1;
+    /** The end of the log at the last pull. The keeper knows all messages below it. */
+    private volatile long caughtUpEnd = -1;
 
-private volatile OptionalLong ready = OptionalLong.empty();
-private boolean expectsPull;
-
+    private volatile OptionalLong ready = OptionalLong.empty();
+    private boolean expectsPull;
 
     /** The messages of the last delivery. */
     private List<Offer> delivered = List.of();
@@ -119,12 +118,12 @@ private boolean expectsPull;
     }
 
     /** Settles without waiting for the next pull, because the client waits for the result. */
-CompletionStage<Void> settleNow(List<Long> ids, Outcome outcome) {
-run(() -> expectsPull = false);
-return settle(ids, outcome);
-}
+    CompletionStage<Void> settleNow(List<Long> ids, Outcome outcome) {
+        run(() -> expectsPull = false);
+        return settle(ids, outcome);
+    }
 
-/** After the keeper has learned that a commit was aborted. */
+    /** After the keeper has learned that a commit was aborted. */
     void holdAgain(List<Long> ids) {
         run(() -> core.holdAgain(ids));
     }
@@ -132,7 +131,8 @@ return settle(ids, outcome);
     /** @param commit if set, the keeper only notes the settlement, until it learns the outcome of this transaction */
     CompletionStage<Void> settle(List<Long> ids, Outcome outcome, @Nullable CommitId commit) {
         List<Long> offsets = List.copyOf(ids);
-        return call(done -> { if (!core.settle(offsets, outcome, commit, done))
+        return call(done -> {
+                    if (!core.settle(offsets, outcome, commit, done))
                         done.completeExceptionally(new RefusedException(
                                 ErrorCode.INVALID_RECORD_STATE,
                                 "the consumer does not hold each of these messages of \"" + queue.name()
@@ -152,19 +152,26 @@ return settle(ids, outcome);
 
     @Override
     public CompletionStage<Optional<QueueDelivery>> pull() {
-        return keepers.catchUp(queue, caughtUpEnd).thenCompose(end -> { caughtUpEnd = end; return call(this::startPull); })
-.thenCompose(pulled -> pulled.map(this::readPulled).orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
-}
+        return keepers.catchUp(queue, caughtUpEnd)
+                .thenCompose(end -> {
+                    caughtUpEnd = end;
+                    return call(this::startPull);
+                })
+                .thenCompose(pulled -> pulled.map(this::readPulled)
+                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+    }
 
-private void startPull(CompletableFuture<Optional<Offer>> pulled) {
-core.pull(pulled);
-if (expectsPull) return;
-expectsPull = true;
-context.after(NEXT_PULL_WITHIN).thenRun(() -> run(() -> expectsPull = false));
-}
+    private void startPull(CompletableFuture<Optional<Offer>> pulled) {
+        core.pull(pulled);
+        if (expectsPull) return;
+        expectsPull = true;
+        context.after(NEXT_PULL_WITHIN).thenRun(() -> run(() -> expectsPull = false));
+    }
 
-@Override
-public OptionalLong readyAfterPull() { return ready; }
+    @Override
+    public OptionalLong readyAfterPull() {
+        return ready;
+    }
 
     @Override
     public CompletionStage<Void> close() {
@@ -248,13 +255,16 @@ public OptionalLong readyAfterPull() { return ready; }
                 .ask(queue.id(), new KeeperRequest.Consume(sync))
                 .whenComplete((reply, failure) -> run(() -> {
                     if (failure != null) onUnanswered(sync, firstSentMillis, GrpcStatuses.cause(failure));
-                    else onAnswered(sync, (KeeperReply.Synced) reply); })); }
+                    else onAnswered(sync, (KeeperReply.Synced) reply);
+                }));
+    }
 
-private void onAnswered(Sync sync, KeeperReply.Synced reply) {
-Long count = reply.ready();
-if (core.awaits(sync)) ready = count == null ? OptionalLong.empty() : OptionalLong.of(count);
-for (var complete : core.answered(sync, reply, SteadyTime.millis())) complete.call().complete(Optional.ofNullable(complete.pulled()));
-}
+    private void onAnswered(Sync sync, KeeperReply.Synced reply) {
+        Long count = reply.ready();
+        if (core.awaits(sync)) ready = count == null ? OptionalLong.empty() : OptionalLong.of(count);
+        for (var complete : core.answered(sync, reply, SteadyTime.millis()))
+            complete.call().complete(Optional.ofNullable(complete.pulled()));
+    }
 
     /** Only joining and leaving time out. In between, the consumer waits for its keeper for as long as its client does. */
     private void onUnanswered(Sync sync, long firstSentMillis, Throwable failure) {

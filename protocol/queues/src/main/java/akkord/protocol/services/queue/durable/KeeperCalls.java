@@ -1,12 +1,12 @@
 package akkord.protocol.services.queue.durable;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import akkord.protocol.partition.PartitionView;
-import akkord.protocol.partition.LocalPartition;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.partition.PartitionView;
 import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
@@ -38,23 +38,31 @@ final class KeeperCalls {
     }
 
     /** Waits until the keeper knows every message that was confirmed before this call, and returns the log's end. */
-    CompletionStage<Long> catchUp(StoredQueue queue) { return catchUp(queue, -1); }
+    CompletionStage<Long> catchUp(StoredQueue queue) {
+        return catchUp(queue, -1);
+    }
 
-/** As {@link #catchUp(StoredQueue)}, but does not ask the keeper if the log still ends at the result of an earlier call. */
-CompletionStage<Long> catchUp(StoredQueue queue, long earlierEnd) {
-return retrying(queue, () -> end(queue)).thenCompose(end -> end == earlierEnd ? completedFuture(end) : ask(queue, new KeeperRequest.CatchUp(end), KeeperReply.Done.class)
-                        .thenApply(done -> end));
+    /** As {@link #catchUp(StoredQueue)}, but does not ask the keeper if the log still ends at the result of an earlier call. */
+    CompletionStage<Long> catchUp(StoredQueue queue, long earlierEnd) {
+        return retrying(queue, () -> end(queue))
+                .thenCompose(end -> end == earlierEnd
+                        ? completedFuture(end)
+                        : ask(queue, new KeeperRequest.CatchUp(end), KeeperReply.Done.class)
+                                .thenApply(done -> end));
     }
 
     private CompletionStage<Long> end(StoredQueue queue) {
-LocalPartition local = context.leaders().find(queue.partition());
-if (local == null) return reader.end(queue);
-PartitionView view = local.view();
-boolean isCurrent = view.role() == PartitionView.Role.LEADER && view.topicId().equals(queue.id()) && view.knowsCommittedEnd() && local.lease().confirms(view);
-return isCurrent ? completedFuture(view.lastStableOffset()) : reader.end(queue);
-}
+        LocalPartition local = context.leaders().find(queue.partition());
+        if (local == null) return reader.end(queue);
+        PartitionView view = local.view();
+        boolean isCurrent = view.role() == PartitionView.Role.LEADER
+                && view.topicId().equals(queue.id())
+                && view.knowsCommittedEnd()
+                && local.lease().confirms(view);
+        return isCurrent ? completedFuture(view.lastStableOffset()) : reader.end(queue);
+    }
 
-CompletionStage<QueueCounts> count(StoredQueue queue) {
+    CompletionStage<QueueCounts> count(StoredQueue queue) {
         return measure(queue).thenApply(KeeperReply.Counted::counts);
     }
 

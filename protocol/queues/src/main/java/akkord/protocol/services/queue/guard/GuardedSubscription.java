@@ -1,6 +1,5 @@
 package akkord.protocol.services.queue.guard;
 
-import java.util.OptionalLong;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.QuotaKind;
@@ -9,6 +8,7 @@ import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.Subscription;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -135,5 +135,8 @@ final class GuardedSubscription implements DeliveryListener, Subscription {
         return inner.join();
     }
 
-@Override public OptionalLong readyAfterPull() { return inner.join().readyAfterPull(); }
+    @Override
+    public OptionalLong readyAfterPull() {
+        return inner.join().readyAfterPull();
+    }
 }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.services.fanout.core.FilterSyntax;
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /** The value of a {@code destination} header. */
 public sealed interface Destination {
@@ -29,7 +31,18 @@ public sealed interface Destination {
     record Queue(String name, IfMissing ifMissing) implements Destination {}
 
     /** {@code /exchange/NAME/KEY}, for any exchange that has no topic of its own. */
-    record InExchange(String exchange, String key) implements Destination {}
+    record InExchange(String exchange, String key) implements Destination {
+
+        /** Returns the destination of a MESSAGE frame, which has the message's routing key in place of the subscription's pattern. */
+        public String withKey(@Nullable ByteString routingKey, String subscribed) {
+            if (routingKey == null || routingKey.size() > KEY_BYTES_MAX || !HeaderMapping.isText(routingKey))
+                return subscribed;
+            String path = subscribed.startsWith("/topic/") ? "/topic" : "/exchange/" + exchange.replace("/", "%2F");
+            return routingKey.isEmpty()
+                    ? path
+                    : path + "/" + routingKey.toStringUtf8().replace("/", "%2F");
+        }
+    }
 
     /** A destination whose messages are records of a topic. */
     sealed interface InTopic extends Destination {

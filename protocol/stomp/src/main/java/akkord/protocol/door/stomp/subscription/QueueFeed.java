@@ -10,11 +10,13 @@ import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.Subscription;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of a durable or temporary queue. */
@@ -22,15 +24,23 @@ final class QueueFeed implements Feed {
 
     private final Queues queues;
     private final CompletionStage<QueueInfo> queue;
-    private final String destination;
+    private final Function<@Nullable ByteString, String> destination;
     private final int prefetch;
     private final Executor eventLoop;
     private @Nullable DeliveryBuffer waiting;
     private @Nullable Subscription consumer;
     private boolean isClosed;
 
-    /** @param queue completes when the queue exists */
-    QueueFeed(Queues queues, CompletionStage<QueueInfo> queue, String destination, int prefetch, Executor eventLoop) {
+    /**
+     * @param queue completes when the queue exists
+     * @param destination gives the destination of a message with this routing key
+     */
+    QueueFeed(
+            Queues queues,
+            CompletionStage<QueueInfo> queue,
+            Function<@Nullable ByteString, String> destination,
+            int prefetch,
+            Executor eventLoop) {
         this.queues = queues;
         this.queue = queue;
         this.destination = destination;
@@ -60,7 +70,7 @@ final class QueueFeed implements Feed {
         if (next == null) return null;
         buffer.remove();
         return new Message(
-                destination,
+                destination.apply(next.message().key()),
                 new Position(0, next.id()),
                 next.timestampMillis(),
                 next.redelivered(),

@@ -80,7 +80,14 @@ public final class Subscriptions {
             CompletionStage<QueueInfo> queue = destination instanceof Destination.InExchange exchange
                     ? context.declarations().boundQueue(exchange, frame)
                     : context.declarations().queue((Destination.Queue) destination, frame);
-            return start(terms, new QueueFeed(queues, queue, text, prefetch, eventLoop));
+            return start(
+                    terms,
+                    new QueueFeed(
+                            queues,
+                            queue,
+                            key -> destination instanceof Destination.InExchange from ? from.withKey(key, text) : text,
+                            prefetch,
+                            eventLoop));
         }
         if (!isDurable(frame) || frame.flag("auto-delete", false))
             return start(admit(id, text, ackMode, prefetch, null), new TopicFeed(context, topic));
@@ -150,7 +157,7 @@ public final class Subscriptions {
         int prefetch = context.settings().prefetchMax();
         OpenSubscription.Terms terms = admit(tempQueue, tempQueue, AckMode.AUTO, prefetch, null);
         CompletionStage<QueueInfo> queue = queues.declare("", REPLY_QUEUE);
-        return start(terms, new QueueFeed(queues, queue, tempQueue, prefetch, eventLoop))
+        return start(terms, new QueueFeed(queues, queue, key -> tempQueue, prefetch, eventLoop))
                 .thenCompose(started -> queue)
                 .thenAcceptAsync(
                         declared -> replyQueues.put(tempQueue, Destination.REPLY_QUEUE + declared.name()), eventLoop);

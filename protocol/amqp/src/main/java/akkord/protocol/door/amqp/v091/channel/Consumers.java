@@ -1,6 +1,5 @@
 package akkord.protocol.door.amqp.v091.channel;
 
-import java.util.OptionalLong;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.CONNECTION_FORCED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_ALLOWED;
 import static akkord.protocol.door.amqp.v091.frame.ReplyCode.NOT_IMPLEMENTED;
@@ -28,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -140,7 +140,7 @@ final class Consumers implements QueueConsumer.Owner {
     private static int priority(Method.Consume request) {
         Object value = request.arguments().getOrDefault("x-priority", 0);
         if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte)
-            return Ints.saturatedCast(((Number) value).longValue());
+            return Math.max(ConsumeOptions.ONLY_PULLS.priority() + 1, Ints.saturatedCast(((Number) value).longValue()));
         throw PRECONDITION_FAILED.because("invalid arg 'x-priority': it must be a whole number");
     }
 
@@ -320,7 +320,7 @@ final class Consumers implements QueueConsumer.Owner {
     private CompletionStage<Void> pullAnew(String queue, boolean noAck) {
         QueueConsumer puller = newConsumer(queue, "", false);
         return channel.queues()
-                .consume(queue, ConsumeOptions.prefetch(0), puller.waiting)
+                .consume(queue, ConsumeOptions.ONLY_PULLS, puller.waiting)
                 .thenComposeAsync(
                         subscription -> {
                             subscribed.add(puller);
@@ -344,8 +344,11 @@ final class Consumers implements QueueConsumer.Owner {
     private CompletionStage<Void> answer(QueueConsumer puller, Optional<QueueDelivery> pulled, boolean noAck) {
         if (pulled.isEmpty()) return channel.then(ChannelContext.DONE, now -> gotNothing(puller));
         OptionalLong known = puller.subscription().readyAfterPull();
-CompletionStage<Long> remaining = known.isPresent() ? completedFuture(known.getAsLong()) : channel.queues().describe(puller.queue).thenApply(queue -> queue.counts().ready());
-return channel.then(remaining, count -> got(puller, pulled.get(), noAck, count));
+        CompletionStage<Long> remaining = known.isPresent()
+                ? completedFuture(known.getAsLong())
+                : channel.queues().describe(puller.queue).thenApply(queue -> queue.counts()
+                        .ready());
+        return channel.then(remaining, count -> got(puller, pulled.get(), noAck, count));
     }
 
     private void gotNothing(QueueConsumer puller) {

@@ -89,6 +89,13 @@ final class Messages {
         return keys;
     }
 
+    /** Returns an unroutable message as its publisher gets it back, without the header BCC. */
+    static Content returned(Content published) {
+        Properties properties = published.properties();
+        if (properties.headers() == null || !properties.headers().containsKey(BLIND_COPY)) return published;
+        return new Content(ExactProperties.withoutBlindCopies(properties), published.body());
+    }
+
     /** A message without a routing key, as from a Kafka producer, gets the queue's name as its key. */
     static Outgoing outgoing(String queue, QueueDelivery delivery) {
         QueueMessage message = delivery.message();

@@ -18,6 +18,7 @@ import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -168,7 +169,7 @@ final class Publishes {
                                 .shortString(ReplyCode.NO_ROUTE.name())
                                 .shortString(request.exchange())
                                 .shortString(request.routingKey()),
-                        mandatory.content());
+                        Messages.returned(Objects.requireNonNull(mandatory.content())));
     }
 
     Transaction transaction() {

@@ -6,6 +6,7 @@ import static akkord.protocol.door.amqp.v091.frame.ReplyCode.RESOURCE_LOCKED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import akkord.protocol.domain.Condition;
 import akkord.protocol.door.amqp.v091.frame.AmqpException;
 import akkord.protocol.door.amqp.v091.frame.Method;
 import akkord.protocol.door.amqp.v091.frame.MethodId;
@@ -19,12 +20,14 @@ import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.field.FieldTable;
 import akkord.protocol.queue.field.QueueArguments;
+import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.exchange.Exchanges;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -123,22 +126,27 @@ final class Topology {
 
     private CompletionStage<QueueInfo> createQueue(Method.QueueDeclare request) {
         QueueName.requireUnreserved(request.queue());
-        CompletionStage<QueueInfo> declared = queues.declare(
-                request.queue(),
-                QueueArguments.options(
-                        request.durable(), request.exclusive(), request.autoDelete(), request.arguments()));
-        if (!request.exclusive() || request.queue().isEmpty()) return declared;
-        return declared.exceptionallyCompose(failure -> refuseExclusive(request.queue(), failure));
+        return completedFuture(request.queue())
+                .thenCompose(name -> queues.declare(
+                        name,
+                        QueueArguments.options(
+                                request.durable(), request.exclusive(), request.autoDelete(), request.arguments())))
+                .exceptionallyCompose(failure -> refuse(request, failure));
     }
 
-    /** RabbitMQ answers 405, not 406, if the queue exists and is shared. */
-    private CompletionStage<QueueInfo> refuseExclusive(String name, Throwable failure) {
+    /** RabbitMQ answers 405, not 406, if the queue exists and only one of it and the declaration is exclusive. */
+    private CompletionStage<QueueInfo> refuse(Method.QueueDeclare request, Throwable failure) {
         AmqpException error = Failures.of(failure);
-        if (error.code() != ReplyCode.PRECONDITION_FAILED) throw error;
-        return queues.find(name).thenApply(found -> {
-            if (found.isEmpty() || found.get().options().kind() == QueueOptions.Kind.EXCLUSIVE) throw error;
-            throw RESOURCE_LOCKED.because("the queue '" + name + "' exists, and is not exclusive");
-        });
+        if (error.code() != ReplyCode.PRECONDITION_FAILED || request.queue().isEmpty()) throw error;
+        return queues.find(request.queue())
+                .exceptionally(unknown -> Optional.empty())
+                .thenApply(found -> {
+                    if (found.isEmpty()
+                            || (found.get().options().kind() == QueueOptions.Kind.EXCLUSIVE) == request.exclusive())
+                        throw error;
+                    throw RESOURCE_LOCKED.because("the queue '" + request.queue() + "' exists, and is "
+                            + (request.exclusive() ? "not " : "") + "exclusive");
+                });
     }
 
     /** Declaring the queue as it is checks the owner of an exclusive queue, and restarts the time of {@code x-expires}. */
@@ -166,12 +174,23 @@ final class Topology {
 
     /** Deleting a missing queue succeeds, as in RabbitMQ. */
     CompletionStage<?> deleteQueue(Method.QueueDelete request) {
+        String name = channel.state().queue(request.queue());
         return counted(
-                queues.delete(channel.state().queue(request.queue()), conditions(request.ifUnused(), request.ifEmpty()))
+                queues.delete(name, conditions(request.ifUnused(), request.ifEmpty()))
+                        .exceptionallyCompose(failure -> deleteIfAllAreHeld(name, request.ifUnused(), failure))
                         .exceptionallyCompose(
                                 failure -> Failures.isMissing(failure) ? completedFuture(0L) : failedFuture(failure)),
                 MethodId.QUEUE_DELETE_OK,
                 request.noWait());
+    }
+
+    /** For RabbitMQ, a queue whose messages are all with consumers is empty. */
+    private CompletionStage<Long> deleteIfAllAreHeld(String name, boolean ifUnused, Throwable refusal) {
+        if (GrpcStatuses.refusal(refusal).condition() != Condition.QUEUE_NOT_EMPTY) return failedFuture(refusal);
+        return queues.describe(name)
+                .thenCompose(found -> found.counts().ready() + found.counts().delayed() == 0
+                        ? queues.delete(name, conditions(ifUnused, false))
+                        : failedFuture(refusal));
     }
 
     private CompletionStage<?> counted(CompletionStage<Long> messages, MethodId reply, boolean noWait) {

@@ -48,6 +48,12 @@ public final class ExactProperties {
         return new ExactProperties(published).merge(Properties.NONE, Properties.NONE);
     }
 
+    public static Properties withoutBlindCopies(Properties published) {
+        ByteBuf bytes = Unpooled.buffer();
+        published.write(new FieldWriter(bytes));
+        return published.withEncoded(withoutBlindCopies(ByteString.copyFrom(bytes.nioBuffer())));
+    }
+
     private static FieldReader reader(ByteString bytes) {
         return new FieldReader(Unpooled.wrappedBuffer(bytes.asReadOnlyByteBuffer()), FieldTable.DEPTH_MAX);
     }

@@ -93,7 +93,10 @@ final class OpenTransaction {
     }
 
     private boolean isOnlyMessageRefused(Throwable failure) {
-        return messages == 1 && !usesExchange && BrokerFailure.of(failure).kind() == BrokerFailure.Kind.FULL;
+        return messages == 1
+                && settlements.isEmpty()
+                && !usesExchange
+                && BrokerFailure.of(failure).kind() == BrokerFailure.Kind.FULL;
     }
 
     private static AmqpException rolledBack(Throwable reason) {

@@ -185,7 +185,8 @@ public final class MemoryQueue<C> {
     /** Consumers that only pull or have been stopped do not hinder an exclusive one. */
     public void subscribe(C key, ConsumeOptions wanted, long nowMillis) {
         boolean hasExclusive = exclusive != null && (exclusive.prefetch > 0 || !exclusive.hasListened);
-        if (hasExclusive || (wanted.exclusive() && listening > 0))
+        boolean onlyPulls = wanted.equals(ConsumeOptions.ONLY_PULLS);
+        if ((hasExclusive && !onlyPulls) || (wanted.exclusive() && listening > 0))
             throw new RefusedException(
                     Condition.EXCLUSIVE_CONSUMER,
                     "queue \"" + name + "\" has "
@@ -193,7 +194,7 @@ public final class MemoryQueue<C> {
         Consumer consumer = new Consumer(wanted.priority());
         consumers.put(key, consumer);
         if (wanted.exclusive()) exclusive = consumer;
-        hasPriorities |= wanted.priority() != 0;
+        hasPriorities |= wanted.priority() != 0 && !onlyPulls;
         prefetch(key, wanted.prefetch(), nowMillis);
     }
 
