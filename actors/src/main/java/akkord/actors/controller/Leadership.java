@@ -86,11 +86,6 @@ public final class Leadership {
         };
     }
 
-    /** Elects the preferred replica wherever it can lead but does not. */
-    List<PartitionChanges> preferred() {
-        return everywhere(change -> change.electPreferred().result());
-    }
-
     PartitionChange change(TopicImage topic, PartitionImage partition) {
         return new PartitionChange(partition, contextOf(topic));
     }

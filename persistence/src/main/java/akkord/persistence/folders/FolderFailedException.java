@@ -8,14 +8,7 @@ public final class FolderFailedException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    private final String why;
-
     FolderFailedException(Path folder, String why) {
         super("the folder " + folder + " cannot be used (" + why + "): bring it back and restart the node");
-        this.why = why;
-    }
-
-    String why() {
-        return why;
     }
 }

@@ -74,10 +74,6 @@ public record StoreSettings(
         if (!prefix.isEmpty() && !prefix.endsWith("/")) prefix += "/";
     }
 
-    public boolean isConfigured() {
-        return !folder.isEmpty() || !bucket.isEmpty();
-    }
-
     /** Sends no request. Without a folder or bucket, every call of the result fails and says so. */
     public ObjectStore open() throws StoreException {
         if (!bucket.isEmpty()) return S3Store.open(this);

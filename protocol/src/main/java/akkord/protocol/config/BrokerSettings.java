@@ -96,10 +96,6 @@ public final class BrokerSettings {
         return flag("delete.topic.enable");
     }
 
-    public int messageBytesMax() {
-        return integer("message.max.bytes");
-    }
-
     public int requestBytesMax() {
         return integer("socket.request.max.bytes");
     }
@@ -119,10 +115,6 @@ public final class BrokerSettings {
 
     public long retentionCheckIntervalMillis() {
         return number("log.retention.check.interval.ms");
-    }
-
-    public int recoveryThreads() {
-        return integer("num.recovery.threads.per.data.dir");
     }
 
     public long checkpointIntervalMillis() {

@@ -11,10 +11,6 @@ public enum TimestampType {
         this.configName = configName;
     }
 
-    public String configName() {
-        return configName;
-    }
-
     static TimestampType of(String configName) {
         return configName.equals(LOG_APPEND_TIME.configName) ? LOG_APPEND_TIME : CREATE_TIME;
     }

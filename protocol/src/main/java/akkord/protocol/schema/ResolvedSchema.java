@@ -94,9 +94,4 @@ public final class ResolvedSchema {
         Object first = derived.putIfAbsent(kind, computed);
         return first == null ? computed : kind.cast(first);
     }
-
-    /** Whether {@link #derived} would return without computing. */
-    public boolean hasDerived(Class<?> kind) {
-        return derived.containsKey(kind);
-    }
 }

@@ -76,10 +76,6 @@ public final class Conditions {
         return new Conditions(this, forms);
     }
 
-    public long sinceMillis() {
-        return sinceMillis;
-    }
-
     boolean includesAborted() {
         return includesAborted;
     }

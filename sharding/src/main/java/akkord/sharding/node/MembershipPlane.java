@@ -141,10 +141,6 @@ final class MembershipPlane {
         return started.thenRun(() -> takesIn = true);
     }
 
-    private Set<Integer> registered() {
-        return cache.image().nodes().keySet();
-    }
-
     void imageChanged(MetadataImage image) {
         nodesFile.imageChanged(image);
         ActorRef<FailureReporter.Command> reporter = failureReporter;

@@ -15,9 +15,4 @@ public record Topology(int epoch, List<Subtopology> subtopologies) {
                 .sorted(Comparator.comparing(Subtopology::id))
                 .toList();
     }
-
-    /** Whether both have the same subtopologies, whatever their epochs. */
-    public boolean doesAs(Topology other) {
-        return subtopologies.equals(other.subtopologies);
-    }
 }

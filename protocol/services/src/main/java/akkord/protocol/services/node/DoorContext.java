@@ -52,39 +52,6 @@ public record DoorContext(
         DoorSecurity security,
         Supplier<Set<Integer>> journalVoters) {
 
-    /** For a node without queues, a balancer, schemas, TLS, credentials, ACLs and quotas. */
-    public DoorContext(
-            int nodeId,
-            LocalPartitions partitions,
-            MetadataCache metadata,
-            ControllerAccess controller,
-            GroupAccess groups,
-            ShareAccess shares,
-            TransactionAccess transactions,
-            ClusterEvents events,
-            LiveSettings settings,
-            LogFolders folders,
-            String version) {
-        this(
-                nodeId,
-                partitions,
-                metadata,
-                controller,
-                groups,
-                shares,
-                KeeperAccess.NONE,
-                TopologyAccess.NONE,
-                transactions,
-                events,
-                settings,
-                folders,
-                version,
-                BalanceAccess.NONE,
-                SchemaRegistry.NONE,
-                DoorSecurity.OPEN,
-                Set::of);
-    }
-
     public LocalLeaders leaders() {
         return new LocalLeaders(nodeId, partitions, metadata);
     }

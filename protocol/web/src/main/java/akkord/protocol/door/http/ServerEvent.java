@@ -22,10 +22,6 @@ public record ServerEvent(String name, String id, ByteString json) {
         return new ServerEvent(name, "", ByteString.fromArrayUnsafe(Json.bytes(value)));
     }
 
-    public ServerEvent withId(String newId) {
-        return new ServerEvent(name, newId, json);
-    }
-
     /** The id comes last: some clients record it at once, even if the connection then breaks within the data. */
     ByteString bytes() {
         return ByteString.fromString(name.isEmpty() ? "data: " : "event: " + name + "\ndata: ")

@@ -41,16 +41,11 @@ public record PeerAddress(String host, int port, Transport transport, Duration c
         return new PeerAddress(node.host(), node.kafkaPort(), transport, connectTimeout, receiveBufferBytes);
     }
 
-    /** @param done receives the open connection or the failure; runs in {@code loop}, like {@code listener} */
-    public void connect(
-            EventLoop loop,
-            PeerRequests requests,
-            PeerChannel.Listener listener,
-            BiConsumer<@Nullable PeerChannel, @Nullable Throwable> done) {
-        connect(loop, new PeerSecurity(ListenerSecurity.OPEN), requests, listener, done);
-    }
-
-    /** Connects, and performs the TLS handshake and the login that {@code security} requires. */
+    /**
+     * Connects, and performs the TLS handshake and the login that {@code security} requires.
+     *
+     * @param done receives the open connection or the failure; runs in {@code loop}, like {@code listener}
+     */
     public void connect(
             EventLoop loop,
             PeerSecurity security,

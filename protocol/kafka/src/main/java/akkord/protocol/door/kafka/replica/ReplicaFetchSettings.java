@@ -38,36 +38,6 @@ public record ReplicaFetchSettings(
     /** Twice a partition's size in a request, with its topic id, which leaves room for the request's fixed fields. */
     private static final int REQUEST_BYTES_PER_PARTITION = 128;
 
-    /** Without a throttle. */
-    public ReplicaFetchSettings(
-            Transport transport,
-            int partitionBytesMax,
-            int answerBytesMax,
-            int partitionsMax,
-            int bytesMin,
-            Duration waitMax,
-            Duration pauseMin,
-            Duration pauseMax,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration gatherMax,
-            int receiveBufferBytes) {
-        this(
-                transport,
-                partitionBytesMax,
-                answerBytesMax,
-                partitionsMax,
-                bytesMin,
-                waitMax,
-                pauseMin,
-                pauseMax,
-                connectTimeout,
-                answerTimeout,
-                gatherMax,
-                receiveBufferBytes,
-                Long.MAX_VALUE);
-    }
-
     /** @param config the whole configuration of the node */
     public static ReplicaFetchSettings of(Config config, BrokerSettings broker) {
         Config own = config.getConfig("akkord.replica");

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /** The context in which a guard checks one request. */
 final class Inspection {
     static final short TOPIC_DENIED = Errors.TOPIC_AUTHORIZATION_FAILED.code();
-    static final short GROUP_DENIED = Errors.GROUP_AUTHORIZATION_FAILED.code();
 
     private final Call call;
     private final MetadataCache metadata;
