@@ -316,6 +316,18 @@ class LayeringTest {
                 .check(OURS);
     }
 
+    /** Starting Akka would take longer than most commands do. */
+    @Test
+    void theCommandLineUsesNoAkka() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("akkord.sharding.cli..", "akkord.sharding.backup..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("akka..", "scala..")
+                .check(OURS);
+    }
+
     @Test
     void theClientKnowsOnlyWhatItsJarHas() {
         String pem = "akkord.protocol.security.pem";

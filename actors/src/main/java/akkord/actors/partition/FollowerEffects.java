@@ -51,7 +51,7 @@ final class FollowerEffects {
     /**
      * Returns the event that tells the core the result.
      *
-     * @throws UncheckedIOException the disk has failed, which takes the replica offline
+     * @throws UncheckedIOException if the disk has failed, which takes the replica offline
      */
     ReplicaEvent changeLog(ReplicaEffect effect) {
         ReplicaLog log = current.get();

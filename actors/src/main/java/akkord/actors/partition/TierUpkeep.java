@@ -45,7 +45,7 @@ final class TierUpkeep {
                 ErrorCode.NOT_LEADER_OR_FOLLOWER, replica.partition + " is loading its list of remote segments; retry");
     }
 
-    /** @throws UncheckedIOException the disk has failed, which takes the replica offline */
+    /** @throws UncheckedIOException if the disk has failed, which takes the replica offline */
     void on(OwnMessage.Tier message) {
         if (message instanceof OwnMessage.Tier.ProducersLoaded loaded)
             restartAsFollower(loaded.range(), loaded.producers());

@@ -41,7 +41,7 @@ final class ClaimCheck {
     /**
      * False until the first check has ended. Any thread.
      *
-     * @throws IOException the store is another one or belongs to another cluster, or it has never answered
+     * @throws IOException if the store is another one or belongs to another cluster, or it has never answered
      */
     boolean allowsChanges() throws IOException {
         isNeeded = true;

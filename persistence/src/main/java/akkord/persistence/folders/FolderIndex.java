@@ -71,7 +71,7 @@ final class FolderIndex {
      * Returns the folder that holds the log, or chooses one for a new log.
      *
      * @param bytes the expected size of a new log
-     * @throws DamagedLogException the log was on a lost disk
+     * @throws DamagedLogException if the log was on a lost disk
      */
     Volume of(TopicPartition partition, TopicId topicId, long bytes) throws IOException {
         asked.put(partition, topicId);

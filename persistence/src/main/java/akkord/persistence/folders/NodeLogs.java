@@ -116,8 +116,8 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
     /**
      * Opens a log in its folder, or creates it in the folder with the most free space.
      *
-     * @throws FolderFailedException the log is in a folder that cannot be used
-     * @throws akkord.protocol.partition.DamagedLogException bytes that had been flushed are missing or wrong, or the log was on a
+     * @throws FolderFailedException if the log is in a folder that cannot be used
+     * @throws akkord.protocol.partition.DamagedLogException if bytes that had been flushed are missing or wrong, or the log was on a
      *     lost disk
      */
     public PlacedLog open(TopicPartition partition, TopicId topicId, TopicSettings settings) throws IOException {
@@ -322,7 +322,7 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
     /**
      * Closes every open log with a checkpoint, so that the next start has nothing to recover.
      *
-     * @throws IOException some records are not on the disk, perhaps because of an earlier failed flush
+     * @throws IOException if some records are not on the disk, perhaps because of an earlier failed flush
      */
     @Override
     public void close() throws IOException {

@@ -108,7 +108,7 @@ public final class PlacedLog {
      * Starts moving the log to the given folder and cancels any other move. If the log is already there, only cancels.
      *
      * @param ownersTurn called on any thread when the owner should call {@link #moveOn}
-     * @throws IOException there is no such folder, or it cannot be used
+     * @throws IOException if there is no such folder, or it cannot be used
      */
     public void moveTo(Path path, Runnable ownersTurn) throws IOException {
         Volume to = index.at(path);

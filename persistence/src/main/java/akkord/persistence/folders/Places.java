@@ -53,7 +53,7 @@ final class Places {
     /**
      * Returns the id of the log's folder; null for the node's own folder or a new log.
      *
-     * @throws IOException an earlier change failed, so the folder is unknown until the next start
+     * @throws IOException if an earlier change failed, so the folder is unknown until the next start
      */
     @Nullable
     String of(TopicPartition partition, TopicId topicId) throws IOException {

@@ -34,7 +34,7 @@ final class Volume {
         this.failure = logs == null && failure == null ? "it was not opened" : failure;
     }
 
-    /** @throws FolderFailedException the folder cannot be used */
+    /** @throws FolderFailedException if the folder cannot be used */
     LogEnvironment logs() throws FolderFailedException {
         String why = failure;
         if (why != null || logs == null) throw new FolderFailedException(path, String.valueOf(why));

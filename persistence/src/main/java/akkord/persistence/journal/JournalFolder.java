@@ -26,7 +26,7 @@ public final class JournalFolder {
     /**
      * Truncates writes that a crash left incomplete, as starting the journal would.
      *
-     * @throws IOException confirmed data cannot be read; the message names the file
+     * @throws IOException if confirmed data cannot be read; the message names the file
      */
     public static void heal(Path folder) throws IOException {
         Path current = RaftNode.currentFolder(folder);

@@ -31,7 +31,7 @@ record OpenJournal(
     /**
      * @param gathered runs a task after the delay in which writes are batched
      * @param readers completes the reads that waited for the state
-     * @throws IOException a file in the folder cannot be read; the message names it
+     * @throws IOException if a file in the folder cannot be read; the message names it
      */
     static OpenJournal open(
             JournalSettings settings, PeerCalls peers, Listeners listeners, Executor gathered, Executor readers)

@@ -14,7 +14,7 @@ public interface RatisReplacement {
             "org.apache.ratis.util.AtomicFileOutputStream",
             "org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel");
 
-    /** @throws IOException the loader finds one of Ratis' originals first */
+    /** @throws IOException if the loader finds one of Ratis' originals first */
     static void checkLoadedBy(ClassLoader loader) throws IOException {
         for (String name : CLASSES) {
             try {

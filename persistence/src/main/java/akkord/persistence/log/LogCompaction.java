@@ -34,7 +34,7 @@ public final class LogCompaction {
         /**
          * Runs the step between the owner's other changes of the log, and waits for it.
          *
-         * @throws IOException the step has failed, or the log is no longer open
+         * @throws IOException if the step has failed, or the log is no longer open
          */
         <T> T inTurn(Step<T> step) throws IOException;
 
@@ -139,7 +139,7 @@ public final class LogCompaction {
     /**
      * Runs one pass. Returns null if none was due, or if the log was truncated meanwhile.
      *
-     * @throws akkord.protocol.partition.DamagedLogException the log has a damaged batch
+     * @throws akkord.protocol.partition.DamagedLogException if the log has a damaged batch
      */
     public @Nullable CompactionResult run(Owner owner, CompactionBudget budget) throws IOException {
         compacted.deleteReplaced();

@@ -109,7 +109,7 @@ public final class LogEnvironment implements AutoCloseable {
     /**
      * Creates a log, or recovers it from its files.
      *
-     * @throws akkord.protocol.partition.DamagedLogException bytes that had been flushed are missing or wrong, or the folder holds
+     * @throws akkord.protocol.partition.DamagedLogException if bytes that had been flushed are missing or wrong, or the folder holds
      *     another topic's records
      */
     public PartitionLog openLog(TopicPartition partition, TopicId topicId, TopicSettings settings) throws IOException {
@@ -306,7 +306,7 @@ public final class LogEnvironment implements AutoCloseable {
     /**
      * Closes every open log with a checkpoint, so that the next start has nothing to recover.
      *
-     * @throws IOException some records are not on the disk, perhaps because of an earlier failed flush
+     * @throws IOException if some records are not on the disk, perhaps because of an earlier failed flush
      */
     @Override
     public void close() throws IOException {

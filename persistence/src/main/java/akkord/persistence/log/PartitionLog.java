@@ -39,7 +39,7 @@ public final class PartitionLog {
     /**
      * Creates the log, or recovers it from its files.
      *
-     * @throws DamagedLogException bytes that had been flushed are missing or wrong
+     * @throws DamagedLogException if bytes that had been flushed are missing or wrong
      */
     PartitionLog(
             LogResources resources,

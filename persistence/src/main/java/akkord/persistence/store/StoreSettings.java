@@ -42,7 +42,7 @@ public record StoreSettings(
 
     /**
      * @param config the whole configuration of the node
-     * @throws IllegalArgumentException the settings contradict each other
+     * @throws IllegalArgumentException if the settings contradict each other
      */
     public static StoreSettings from(Config config) {
         Config store = config.getConfig("akkord.store");

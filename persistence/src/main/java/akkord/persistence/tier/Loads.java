@@ -71,8 +71,8 @@ final class Loads<K, V> {
     }
 
     /**
-     * @throws RemoteReadPendingException the value is being loaded
-     * @throws RemoteReadException its load has just failed, or too many loads are waiting
+     * @throws RemoteReadPendingException if the value is being loaded
+     * @throws RemoteReadException if its load has just failed, or too many loads are waiting
      */
     synchronized V get(K key, Loader<V> loader) throws IOException {
         Entry entry = current(key);

@@ -31,7 +31,7 @@ public record PartitionObjects(ObjectStore store, TierKey key, TierSettings sett
      * Uploads a local segment, or its first part, under a new name.
      *
      * @param producerExpiryMillis producers that have been idle for so long are left out of the producer state
-     * @throws DamagedLogException the local segment is damaged; nothing was uploaded
+     * @throws DamagedLogException if the local segment is damaged; nothing was uploaded
      */
     public RemoteSegment upload(
             LogReader log, TierEffect.Upload upload, DiskRate rate, long nowMillis, long producerExpiryMillis)

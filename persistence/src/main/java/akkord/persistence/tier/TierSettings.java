@@ -31,7 +31,7 @@ public record TierSettings(
 
     /**
      * @param config the whole configuration of the node
-     * @throws IllegalArgumentException a setting is out of range
+     * @throws IllegalArgumentException if a setting is out of range
      */
     public static TierSettings from(Config config) {
         Config store = config.getConfig("akkord.store");

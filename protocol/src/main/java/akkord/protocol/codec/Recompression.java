@@ -22,8 +22,8 @@ public record Recompression(BatchCompression target, int level, int decompressed
     /**
      * The records of the whole batch at {@code at}, out of their codec; backed by an array from its beginning.
      *
-     * @throws BatchTooLargeException they are more than {@link #decompressedBytesMax}
-     * @throws DamagedBatchException the codec named in the header cannot read them
+     * @throws BatchTooLargeException if the records have more bytes than {@link #decompressedBytesMax}
+     * @throws DamagedBatchException if the codec named in the header cannot read them
      */
     public static ByteBuffer plainRecords(ByteBuffer batches, int at, int decompressedBytesMax) throws IOException {
         return plainRecords(batches, at, decompressedBytesMax, DecodingPermit.UNLIMITED);

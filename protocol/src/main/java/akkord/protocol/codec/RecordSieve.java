@@ -51,8 +51,8 @@ public final class RecordSieve {
      * Passes every record of the batch at {@code from} to {@code rule}, and ignores the results.
      *
      * @param batches backed by an array from its beginning
-     * @throws BatchTooLargeException the batch decompresses to more than the limit
-     * @throws DamagedBatchException its records cannot be read
+     * @throws BatchTooLargeException if the batch decompresses to more than the limit
+     * @throws DamagedBatchException if its records cannot be read
      */
     public void show(ByteBuffer batches, int from, Rule rule) throws IOException {
         unpack(batches, from);
@@ -66,8 +66,8 @@ public final class RecordSieve {
      *
      * @param horizonMillis the delete horizon to set if the batch has tombstones and no horizon yet, or {@link
      *     #NO_HORIZON} to set none. Setting it can make each record a few bytes larger
-     * @throws BatchTooLargeException the batch decompresses to more than the limit
-     * @throws DamagedBatchException its records cannot be read
+     * @throws BatchTooLargeException if the batch decompresses to more than the limit
+     * @throws DamagedBatchException if its records cannot be read
      */
     public @Nullable ByteBuffer sift(ByteBuffer batches, int from, Rule rule, long horizonMillis) throws IOException {
         unpack(batches, from);

@@ -74,7 +74,7 @@ public sealed interface LogAnswer<T> {
     /**
      * Returns the value.
      *
-     * @throws RefusedException the read has failed
+     * @throws RefusedException if the read has failed
      */
     default T orRefuse(TopicPartition partition) {
         if (this instanceof Given<T> given) return given.value();

@@ -15,8 +15,8 @@ public interface LogReader {
      * The batches from the one that contains {@code offset} on, up to but not including {@code below}.
      *
      * @param maxBytes bounds the slice; if {@code atLeastOneBatch}, the first batch is given whatever its size
-     * @throws OffsetOutOfRangeException below the log start or above the log end
-     * @throws IOException the file cannot be read, or is damaged: then a {@link DamagedLogException}
+     * @throws OffsetOutOfRangeException if the offset is below the log start or above the log end
+     * @throws IOException if the file cannot be read, or is damaged: then a {@link DamagedLogException}
      */
     LogSlice read(long offset, long below, int maxBytes, boolean atLeastOneBatch) throws IOException;
 
@@ -47,7 +47,7 @@ public interface LogReader {
     /**
      * The aborted transactions that overlap the offsets {@code [from, below)}, ordered by their markers.
      *
-     * @throws OffsetOutOfRangeException that range has been deleted, so its records must not be treated as committed
+     * @throws OffsetOutOfRangeException if that range has been deleted, so its records must not be treated as committed
      */
     default List<AbortedTransaction> abortedTransactions(long from, long below) throws IOException {
         return List.of();

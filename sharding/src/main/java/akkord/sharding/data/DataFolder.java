@@ -105,7 +105,7 @@ public final class DataFolder implements AutoCloseable {
         write(identity.inCluster(clusterId));
     }
 
-    /** From now on builds that do not know this feature level refuse the folder. @throws DataFolderException it cannot be written */
+    /** From now on builds that do not know this feature level refuse the folder. @throws DataFolderException if it cannot be written */
     public void needs(int featureLevel) {
         if (featureLevel > identity.format()) write(identity.withFormat(featureLevel));
     }

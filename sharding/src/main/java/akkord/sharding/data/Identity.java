@@ -27,7 +27,7 @@ record Identity(
         return Files.exists(folder.resolve(FILE));
     }
 
-    /** Null when the folder has none yet. @throws DataFolderException it cannot be understood */
+    /** Null when the folder has none yet. @throws DataFolderException if the file is malformed */
     static @Nullable Identity read(Path folder) throws IOException {
         Path file = folder.resolve(FILE);
         if (!Files.exists(file)) return null;

@@ -27,7 +27,7 @@ final class KnownFolders {
         this.ids = ids;
     }
 
-    /** @throws DataFolderException the file cannot be read */
+    /** @throws DataFolderException if the file cannot be read */
     static KnownFolders read(Path own) {
         Path file = own.resolve(FILE);
         Map<String, String> ids = new TreeMap<>();

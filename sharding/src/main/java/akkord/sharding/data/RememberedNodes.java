@@ -24,7 +24,7 @@ public record RememberedNodes(Map<Integer, HostPort> addresses) {
         addresses = Map.copyOf(addresses);
     }
 
-    /** None when the node was in no cluster yet. @throws DataFolderException they cannot be read */
+    /** None when the node was in no cluster yet. @throws DataFolderException if the file cannot be read */
     public static RememberedNodes read(Path folder) {
         Path file = folder.resolve(FILE);
         if (!Files.exists(file)) return new RememberedNodes(Map.of());

@@ -26,7 +26,7 @@ record KafkaListeners(List<ListenerPort> ports, List<ListenerAddress> advertised
     private static final int KAFKAS_PORT = 9092;
     private static final Set<String> EVERY_ADDRESS = Set.of("", "0.0.0.0", "::");
 
-    /** @throws StartFailedException a port is taken */
+    /** @throws StartFailedException if a port is taken */
     static KafkaListeners check(
             NodeSettings settings, Addresses addresses, BrokerSettings broker, NodeSecurity security) {
         DeclaredListeners declared = new DeclaredListeners(broker::text);

@@ -35,7 +35,7 @@ public final class Node {
      *
      * @param effective all layers of the configuration
      * @throws StartFailedException with a sentence for a person; everything that had been started is stopped
-     * @throws akkord.sharding.data.DataFolderException the data folder cannot be used by this node
+     * @throws akkord.sharding.data.DataFolderException if the data folder cannot be used by this node
      */
     public static Node start(NodeSettings settings, BrokerSettings broker, Config effective) {
         return start(settings, broker, effective, Clock.systemUTC());
@@ -83,7 +83,7 @@ public final class Node {
      * Lets another node lead the journal and run the controller, as this one does by itself when it stops.
      *
      * @return false: that node does not vote in the journal yet
-     * @throws java.util.concurrent.CompletionException it did not take over in time
+     * @throws java.util.concurrent.CompletionException if it did not take over in time
      */
     public boolean handOverController(int successor) {
         ReplicatedJournal journal = ReplicatedJournal.get(system);

@@ -50,7 +50,7 @@ final class PortSecurity {
 
     /**
      * @param isAlone whether the node knows of no other one
-     * @throws SettingsException a store or a setting cannot be used, or the cluster's secret is missing
+     * @throws SettingsException if a store or a setting cannot be used, or the cluster's secret is missing
      */
     static NodeSecurity read(
             NodeSettings settings,

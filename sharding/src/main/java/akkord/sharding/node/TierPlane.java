@@ -83,7 +83,7 @@ final class TierPlane implements Tiers, Reporter {
      * Opens and tests the object store; null if none is configured. A store that is unavailable does not stop the start, because
      * local records do not need it.
      *
-     * @throws StartFailedException the settings are wrong, or the store refuses them
+     * @throws StartFailedException if the settings are wrong, or the store refuses them
      */
     static @Nullable ObjectStore checkedStore(Config effective, Executor beside) {
         if (effective.getString("akkord.store.folder").isEmpty()

@@ -37,7 +37,7 @@ public record ConfigLayers(
 
     /**
      * @param file the operator's file, null for none
-     * @throws SettingsException the file is missing or ill-formed: one sentence with file and line
+     * @throws SettingsException if the file is missing or ill-formed: one sentence with file and line
      */
     public static ConfigLayers load(@Nullable Path file, List<SettingOverride> overrides, Properties system) {
         Config defaults = ConfigFactory.parseResources(ConfigLayers.class.getClassLoader(), NODE_DEFAULTS)

@@ -41,7 +41,7 @@ public final class LibraryDefaults {
     /**
      * Reads every {@code reference.conf} of the class path and writes the one file.
      *
-     * @throws UncheckedIOException the file cannot be written
+     * @throws UncheckedIOException if the file cannot be written
      */
     public static void write(Path file) {
         Config all = ConfigFactory.parseResources(LibraryDefaults.class.getClassLoader(), REFERENCE);

@@ -16,7 +16,7 @@ public interface ReplicaLogs {
     /**
      * Opens or creates a log, recovering what a crash has left.
      *
-     * @throws akkord.protocol.partition.DamagedLogException bytes that were durable once are not what was written
+     * @throws akkord.protocol.partition.DamagedLogException if bytes that were durable once are not what was written
      */
     ReplicaLog open(TopicPartition partition, TopicId topicId, TopicSettings settings) throws IOException;
 

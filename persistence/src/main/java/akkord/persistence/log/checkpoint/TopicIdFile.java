@@ -24,7 +24,7 @@ public final class TopicIdFile {
      * Writes the topic id if the folder has none yet. Returns the folder's topic id, which may differ from {@code
      * topicId}.
      *
-     * @throws DamagedLogException the file cannot be read
+     * @throws DamagedLogException if the file cannot be read
      */
     public static TopicId readOrWrite(Path folder, TopicId topicId, Force force) throws IOException {
         Path file = folder.resolve(FILE);

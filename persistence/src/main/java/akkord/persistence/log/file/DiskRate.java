@@ -50,7 +50,7 @@ public final class DiskRate implements AutoCloseable {
     /**
      * Blocks until {@code bytes} may be read or written. Take a few hundred kilobytes at a time.
      *
-     * @throws InterruptedIOException the limiter was closed or the thread interrupted; abandon the work
+     * @throws InterruptedIOException if the limiter was closed or the thread interrupted; abandon the work
      */
     public void take(long bytes) throws InterruptedIOException {
         try {

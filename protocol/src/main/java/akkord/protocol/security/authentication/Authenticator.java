@@ -34,7 +34,7 @@ public record Authenticator(
     /**
      * The identity in the client's certificate; anonymous if it sent none.
      *
-     * @throws AuthenticationException no mapping rule matches the certificate's subject
+     * @throws AuthenticationException if no mapping rule matches the certificate's subject
      */
     public Identity certificate(SSLSession session) {
         return certificates == null ? Identity.ANONYMOUS : certificates.of(session);

@@ -64,7 +64,7 @@ public final class BearerTokens {
 
     /**
      * @param authorities the certificate authorities that are trusted for the key set's server
-     * @throws IllegalArgumentException the settings have no usable address of the key set
+     * @throws IllegalArgumentException if the settings have no usable address of the key set
      */
     public BearerTokens(
             ListenerConfig settings, AuthenticationBounds bounds, Supplier<List<X509Certificate>> authorities) {

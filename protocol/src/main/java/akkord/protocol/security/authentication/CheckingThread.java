@@ -25,7 +25,7 @@ public final class CheckingThread implements Executor {
                 });
     }
 
-    /** @throws RejectedExecutionException the queue is full */
+    /** @throws RejectedExecutionException if the queue is full */
     @Override
     public void execute(Runnable task) {
         thread.execute(task);

@@ -24,7 +24,7 @@ public final class JaasUsers {
      *
      * @param listeners whose sections of the file come before {@code KafkaServer}; the first that is there counts
      * @param setting {@code sasl.jaas.config}; without it, the JVM's JAAS file counts
-     * @throws IllegalArgumentException it is ill-formed
+     * @throws IllegalArgumentException if the setting is malformed
      */
     public static Map<String, String> of(List<String> listeners, @Nullable String setting) {
         Map<String, String> users = new HashMap<>();

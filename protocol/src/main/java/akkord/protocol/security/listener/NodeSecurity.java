@@ -31,7 +31,7 @@ public record NodeSecurity(List<ListenerSecurity> kafka, ListenerSecurity grpc, 
      * @param config the whole configuration of the node
      * @param users supplies the current users
      * @param optionalNames the names of the optional protocols' listeners
-     * @throws IllegalArgumentException the settings cannot be used
+     * @throws IllegalArgumentException if the settings cannot be used
      */
     public static NodeSecurity of(
             BrokerSettings broker,

@@ -33,7 +33,7 @@ record SecurityReader(
 
     private static final Logger LOG = LoggerFactory.getLogger(SecurityReader.class);
 
-    /** @throws IllegalArgumentException the settings cannot be used; the message names the listener */
+    /** @throws IllegalArgumentException if the settings cannot be used; the message names the listener */
     ListenerSecurity read(String name, SecurityProtocol protocol, ListenerConfig settings) {
         try {
             Optional<TlsContexts> tls =

@@ -81,7 +81,7 @@ public final class Der {
         }
     }
 
-    /** @throws KeyException the bytes are not exactly one value */
+    /** @throws KeyException if the bytes are not exactly one value */
     static Value read(byte[] bytes) throws KeyException {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         Value value = next(in);

@@ -52,7 +52,7 @@ public final class Pem {
      * The first private key: PKCS#8, PKCS#1, SEC 1 or OpenSSL's form for DSA, each encrypted or not.
      *
      * @param certified the public key of its certificate, which tells the algorithm
-     * @throws KeyPasswordException the key is encrypted, and the password does not open it
+     * @throws KeyPasswordException if the key is encrypted, and the password does not open it
      */
     public static PrivateKey privateKey(String text, PublicKey certified, char[] password)
             throws GeneralSecurityException, IOException {

@@ -25,7 +25,7 @@ record StoreContents(String keys, String trust) {
     private static final String KEY_STORE = "ssl.keystore.location";
     private static final String TRUST_STORE = "ssl.truststore.location";
 
-    /** @throws IllegalArgumentException a file cannot be read */
+    /** @throws IllegalArgumentException if a file cannot be read */
     static StoreContents read(TlsSettings settings) {
         return new StoreContents(
                 contents(
@@ -61,7 +61,7 @@ record StoreContents(String keys, String trust) {
         }
     }
 
-    /** @throws IllegalArgumentException a store cannot be used */
+    /** @throws IllegalArgumentException if a store cannot be used */
     TlsMaterial open(TlsSettings settings) {
         String at = TRUST_STORE;
         try {

@@ -18,7 +18,7 @@ public final class TlsContexts {
         this.current = contents.open(settings);
     }
 
-    /** @throws IllegalArgumentException a store or a setting cannot be used */
+    /** @throws IllegalArgumentException if a store or a setting cannot be used */
     public static TlsContexts of(TlsSettings settings) {
         if (settings.protocols().isEmpty())
             throw new IllegalArgumentException("ssl.enabled.protocols must name TLSv1.2 or TLSv1.3");
@@ -40,7 +40,7 @@ public final class TlsContexts {
     /**
      * Reads the stores again, and returns whether they have changed.
      *
-     * @throws IllegalArgumentException the new contents cannot be used; the previous keys stay
+     * @throws IllegalArgumentException if the new contents cannot be used; the previous keys stay
      */
     public synchronized boolean reload(Instant now) {
         StoreContents found = StoreContents.read(settings);

@@ -10,7 +10,7 @@ public enum TlsEngine {
     /** BoringSSL also at listeners that ask for certificates, whose clients then need keys of RSA, P-256 or P-384. */
     BORINGSSL;
 
-    /** @throws IllegalArgumentException it is none of these */
+    /** @throws IllegalArgumentException if there is no engine of that name */
     public static TlsEngine named(String name) {
         for (TlsEngine engine : values())
             if (engine.name().toLowerCase(Locale.ROOT).equals(name)) return engine;

@@ -62,7 +62,7 @@ public final class AkkordClient implements AutoCloseable {
 
     /**
      * @param answerWithin the deadline of every call that is not a stream
-     * @throws IllegalArgumentException a file that {@code security} names cannot be used
+     * @throws IllegalArgumentException if a file that {@code security} names cannot be used
      */
     public AkkordClient(ServerAddress server, Duration answerWithin, ClientSecurity security) {
         this.server = server;

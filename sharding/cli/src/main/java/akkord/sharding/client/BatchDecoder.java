@@ -24,7 +24,7 @@ final class BatchDecoder {
     /**
      * Returns the response that {@code FetchStream} would have given.
      *
-     * @throws IOException a producer wrote a malformed record
+     * @throws IOException if a producer wrote a malformed record
      */
     FetchResponse decoded(FetchResponse response) throws IOException {
         FetchResponse.Builder decoded = FetchResponse.newBuilder();

@@ -96,7 +96,7 @@ public final class ClientSecurity {
     /**
      * For a channel of grpc-java.
      *
-     * @throws IllegalArgumentException a file cannot be used
+     * @throws IllegalArgumentException if a file cannot be used
      */
     public ChannelCredentials credentials() {
         ChannelCredentials channel = isEncrypted() ? encrypted() : InsecureChannelCredentials.create();

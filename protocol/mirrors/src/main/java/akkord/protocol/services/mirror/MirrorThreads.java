@@ -104,7 +104,7 @@ final class MirrorThreads {
         return thread;
     }
 
-    /** This node's partitions of the mirror, and its notes. */
+    /** Reports the state of the mirror's partitions on this node. */
     MirrorOnNode measure(String name) {
         MirrorOnNode.Builder part = MirrorOnNode.newBuilder();
         Fetching fetcher = fetching.get(name);

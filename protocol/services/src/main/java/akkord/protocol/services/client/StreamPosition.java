@@ -20,7 +20,7 @@ public final class StreamPosition {
         this.topicId = topicId;
     }
 
-    /** @throws CallFailure the topic has another id, or lacks one of the partitions */
+    /** @throws CallFailure if the topic has another id, or lacks one of the partitions */
     public void check(TopicDescription topic) {
         checkIsIn(topic);
         if (!offsets.isEmpty()) TopicCalls.partitionOf(topic, offsets.lastKey());

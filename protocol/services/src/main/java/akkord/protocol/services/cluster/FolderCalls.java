@@ -89,7 +89,7 @@ public final class FolderCalls {
                 .setLag(Math.max(0, end - move.endOffset()));
     }
 
-    /** @throws RefusedException there is no such folder or replica here, or it cannot be used */
+    /** @throws RefusedException if there is no such folder or replica here, or it cannot be used */
     void move(MoveReplicaRequest wanted) {
         Folder folder = context.folders().all().stream()
                 .filter(one -> one.path().toString().equals(wanted.getFolder()))

@@ -1,5 +1,5 @@
 /**
- * Members of consumer groups and share groups (queues) over gRPC. Each stream is an actor that joins, sends heartbeats
+ * Members of consumer groups and share groups over gRPC. Each stream is an actor that joins, sends heartbeats
  * and leaves like a Kafka client, and reads its partitions with ordinary fetches. Depends on groups, share-partition
  * keepers and fetches only through their interfaces.
  */

@@ -36,7 +36,7 @@ public final class Subscriber implements AutoCloseable {
      * The next record, or null. For a new subscriber and after null, its {@code onReady} is called when there may be a record. That
      * call comes on any thread, and must only schedule the next poll.
      *
-     * @throws RuntimeException the client has lost its right to the topic, or its login has expired; see {@link CallFailure#of}
+     * @throws RuntimeException if the client has lost its right to the topic, or its login has expired; see {@link CallFailure#of}
      */
     public @Nullable Match poll() {
         if (access != null && access.isThrottled()) return null;

@@ -1,7 +1,6 @@
 /**
- * The boundary between a node and its doors. The node builds {@link akkord.protocol.services.node.NodeServices} once, from a {@link
- * akkord.protocol.services.node.DoorContext}, and passes it to each {@link akkord.protocol.services.node.Door}, which logs its clients
- * in with it. Knows all services, and no particular door.
+ * The boundary between a node and its doors. {@code NodeServices} collects the services of each {@code ServiceModule}, and each {@code Door}
+ * logs its clients in with it. It uses no particular door.
  */
 @NullMarked
 package akkord.protocol.services.node;

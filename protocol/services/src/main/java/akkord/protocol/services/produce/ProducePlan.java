@@ -31,7 +31,7 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
 
     /**
      * @param router chooses the partition of each record, unless the request names one
-     * @throws RefusedException a record is too large for the topic
+     * @throws RefusedException if a record is too large for the topic
      */
     static ProducePlan of(
             ProduceRequest request,

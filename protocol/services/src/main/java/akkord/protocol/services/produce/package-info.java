@@ -1,7 +1,7 @@
 /**
- * The gRPC services {@code Producer}, {@code Batches} and {@code Peers}: records become batches, which go to the partitions of this node
- * or on to their leaders. Knows {@code topic}, for topics made on first use, and {@code transaction}, for the place of
- * a request in its transaction.
+ * The write path of all doors but Kafka's: records become batches, which go to the partitions of this node or on to their leaders. It
+ * also has the gRPC services {@code Producer}, {@code Batches} and {@code Peers}. It uses {@code topic} to create topics at their first use,
+ * {@code payload} to check schemas, and {@code transaction}.
  */
 @NullMarked
 package akkord.protocol.services.produce;

@@ -1,6 +1,6 @@
 /**
- * The rights, response filters and quotas of each gRPC method, in the table {@link
- * akkord.protocol.services.rights.MethodRights}. Only functions of messages and rights; {@code access} applies them.
+ * The rights, response filters and quotas of a gRPC method ({@code MethodRow}), and the rows of the core services. Other modules bring their
+ * own rows. These are only functions of messages and rights; {@code access} applies them.
  */
 @NullMarked
 package akkord.protocol.services.rights;

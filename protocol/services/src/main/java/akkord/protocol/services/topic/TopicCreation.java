@@ -55,7 +55,7 @@ public final class TopicCreation {
         return orExisting(new NewTopic(name, -1, -1, List.of(), Map.of(), false));
     }
 
-    /** @throws RefusedException there is none */
+    /** @throws RefusedException if it does not exist */
     public CompletionStage<TopicImage> existing(String name) {
         return opened(led.topic(name));
     }

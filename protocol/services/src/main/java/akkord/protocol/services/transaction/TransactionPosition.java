@@ -139,7 +139,7 @@ public record TransactionPosition(String transactionalId, TransactionState state
      *
      * @param batches by partition
      * @return the position behind them
-     * @throws RefusedException the topic has no such partition
+     * @throws RefusedException if the topic has no such partition
      */
     public TransactionPosition number(TopicImage topic, Map<Integer, ByteBuffer> batches) {
         int count = topic.partitions().size();

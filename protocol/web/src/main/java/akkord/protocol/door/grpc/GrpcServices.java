@@ -50,7 +50,7 @@ import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.grpc.v1.TransactionsHandlerFactory;
 import java.util.List;
 
-/** The table of the services that the gRPC door serves. {@code NodeServices} has their implementations. */
+/** The table of the services that the gRPC door serves. {@code NodeServices} collects their implementations. */
 final class GrpcServices {
 
     /** Listed by server reflection. */

@@ -90,7 +90,7 @@ final class ProduceRun {
     /**
      * Sends the rest and waits for every answer.
      *
-     * @throws CommandFailedException not everything was acknowledged
+     * @throws CommandFailedException if not everything was acknowledged
      */
     synchronized void finish() throws InterruptedException {
         if (finished) return;

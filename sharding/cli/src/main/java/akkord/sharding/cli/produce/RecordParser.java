@@ -26,7 +26,7 @@ record RecordParser(
     }
 
     /**
-     * @throws UnfitLineException the line has no separator, or is too large
+     * @throws UnfitLineException if the line has no separator, or is too large
      */
     NewRecord parse(ByteString line) {
         NewRecord.Builder builder = NewRecord.newBuilder();

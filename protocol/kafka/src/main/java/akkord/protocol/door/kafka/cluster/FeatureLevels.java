@@ -46,7 +46,7 @@ final class FeatureLevels {
     /**
      * The level that a cluster at {@code present} has to go to for that version of a feature.
      *
-     * @throws RefusedException no level has it
+     * @throws RefusedException if no level has that version
      */
     static int levelFor(String name, int version, int present) {
         if (name.equals(FeatureLevel.NAME)) return version;

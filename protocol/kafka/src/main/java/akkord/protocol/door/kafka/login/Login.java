@@ -152,7 +152,7 @@ public final class Login {
                 + listener.protocol();
     }
 
-    /** @throws AuthenticationException its certificate names no user */
+    /** @throws AuthenticationException if its certificate names no user */
     public void tlsEstablished(SSLSession session) {
         if (!listener.protocol().hasSasl())
             know(listener.authenticator().certificate(session).caller(address));

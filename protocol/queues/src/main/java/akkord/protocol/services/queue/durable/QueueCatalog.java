@@ -44,12 +44,12 @@ final class QueueCatalog {
         return found;
     }
 
-    /** @throws RefusedException there is none */
+    /** @throws RefusedException if it does not exist */
     StoredQueue require(String name) {
         return find(name).orElseThrow(() -> StoredQueue.missing(name));
     }
 
-    /** @throws RefusedException there is none */
+    /** @throws RefusedException if it does not exist */
     StoredQueue require(TopicId id) {
         return context.metadata()
                 .image()
