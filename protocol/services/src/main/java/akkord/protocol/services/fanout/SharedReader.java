@@ -1,5 +1,6 @@
 package akkord.protocol.services.fanout;
 
+import akkord.protocol.services.fanout.core.FollowerCore;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.grpc.v1.Fetch;
@@ -48,11 +49,12 @@ public final class SharedReader {
 
     private final Map<Key, InUse> byKey = new HashMap<>();
 
-    /** @param node has the node's own rights */
-    public SharedReader(ActorSystem<?> system, MetadataCache metadata, Client node, DoorSecurity security) {
+    /** @param node has the node's own rights @param fetch checks no rights, and can return stored batches */
+    public SharedReader(
+            ActorSystem<?> system, MetadataCache metadata, Client node, Fetch fetch, DoorSecurity security) {
         FanOutSettings settings = FanOutSettings.from(system.settings().config().getConfig("akkord.shared-reader"));
         MemoryBudget memory = NodeMemory.of(system);
-        this.context = new ReaderContext(system, metadata, node.topics(), node.service(Fetch.class), settings);
+        this.context = new ReaderContext(system, metadata, node.topics(), fetch, settings);
         this.security = security;
         held = new HeldBytes(
                 Math.min(settings.heldBytesMax(), memory.limits().max(Pool.SUBSCRIBERS)), settings.inboxBytesMax());
@@ -102,14 +104,14 @@ public final class SharedReader {
 
     /** Reads partitions from their beginning, for a door that keeps its state in a compacted topic. Checks no rights. */
     public TopicFollower replay(String topic, IntPredicate partitions, TopicFollower.Listener listener) {
-        TopicFollower follower = new TopicFollower(context, topic, TopicFollower.Start.BEGINNING, partitions);
+        TopicFollower follower = new TopicFollower(context, topic, FollowerCore.Start.BEGINNING, partitions);
         follower.add(listener);
         return follower;
     }
 
     /** As {@link #replay}, but leaves out the records that exist already. */
     public TopicFollower tail(String topic, IntPredicate partitions, TopicFollower.Listener listener) {
-        TopicFollower follower = new TopicFollower(context, topic, TopicFollower.Start.END_WITH_EXACT_SYNC, partitions);
+        TopicFollower follower = new TopicFollower(context, topic, FollowerCore.Start.END_WITH_EXACT_SYNC, partitions);
         follower.add(listener);
         return follower;
     }
@@ -117,7 +119,7 @@ public final class SharedReader {
     TopicFollower listen(String topic, TopicFollower.Listener listener) {
         synchronized (followers) {
             TopicFollower follower = followers.computeIfAbsent(
-                    topic, first -> new TopicFollower(context, topic, TopicFollower.Start.END, all -> true));
+                    topic, first -> new TopicFollower(context, topic, FollowerCore.Start.END, all -> true));
             follower.add(listener);
             return follower;
         }

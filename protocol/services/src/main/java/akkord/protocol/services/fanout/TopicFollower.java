@@ -5,6 +5,7 @@ import akka.stream.KillSwitches;
 import akka.stream.SharedKillSwitch;
 import akka.stream.javadsl.Source;
 import akkord.protocol.codec.LogRecord;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
@@ -15,14 +16,16 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.client.TopicCalls.Bounds;
-import akkord.protocol.services.common.RecordProtos;
+import akkord.protocol.services.common.RecordPage;
+import akkord.protocol.services.fanout.core.FollowerCore;
 import io.grpc.Status;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
+import akkord.protocol.services.fanout.core.FollowerCore.Start;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the committed records of a topic's partitions with the node's own rights, across leader changes. The topic need not
- * exist; it may gain partitions, and be deleted and created again. Any thread.
+ * exist; it may gain partitions, and be deleted and created again. This is the shell of a {@link FollowerCore}. Any thread.
  */
 public final class TopicFollower implements AutoCloseable {
 
@@ -47,15 +50,7 @@ public final class TopicFollower implements AutoCloseable {
         default void deleted(TopicId topic) {}
     }
 
-    /** Where the partitions begin that exist when the follower starts. Later ones are read from their beginning. */
-    enum Start {
-        BEGINNING,
-        END,
-        /** As {@link #END}, for a reader whose {@link #sync} must miss no record. */
-        END_WITH_EXACT_SYNC
-    }
-
-    private record Barrier(Map<Integer, Long> ends, CompletableFuture<Void> passed) {}
+    
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
 
@@ -64,21 +59,14 @@ public final class TopicFollower implements AutoCloseable {
     private final Start start;
     private final IntPredicate isFollowed;
     private final List<Listener> listeners = new ArrayList<>();
-    private final Map<Integer, Long> offsets = new HashMap<>();
-    private final List<Barrier> barriers = new ArrayList<>();
+    private final FollowerCore<CompletableFuture<Void>> core;
     private @Nullable Cancellable checks;
-    private @Nullable TopicImage topic;
-
-    /** The partitions below this number begin at their end, which is known once their leader has responded. */
-    private int partitionsFromEnd;
 
     /** Ends the current fetch. Callbacks of earlier fetches recognise themselves by it. */
     private @Nullable SharedKillSwitch fetch;
 
     private @Nullable CompletableFuture<Void> nextSync;
     private boolean isSyncing;
-    private boolean isLocating;
-    private boolean isRetryDue;
     private boolean hasLoggedFailure;
     private boolean isClosed;
 
@@ -87,26 +75,22 @@ public final class TopicFollower implements AutoCloseable {
         this.context = context;
         this.name = name;
         this.start = start;
+        core = new FollowerCore<>(start, new Effects());
     }
 
     /** The first listener starts the reading. A later one gets the records from the follower's present offsets on. */
     synchronized void add(Listener listener) {
         listeners.add(listener);
-        TopicImage known = topic;
-        if (known != null)
-            offsets.forEach((number, offset) -> listener.opened(new TopicIdPartition(known.id(), number), offset));
+        core.forEachOffset(listener::opened);
         if (checks != null) return;
-        checks = context.atEachCheck(this::check);
-        topic = context.metadata().image().topics().get(name);
-        if (topic != null && start != Start.BEGINNING)
-            partitionsFromEnd = topic.partitions().size();
-        restart();
+        checks = context.atEachCheck(() -> run(this::follow));
+        follow();
     }
 
     /** @return whether other listeners are left */
     synchronized boolean remove(Listener listener) {
         listeners.remove(listener);
-        if (topic != null) listener.deleted(topic.id());
+        if (core.topic() != null) listener.deleted(core.topic());
         return !listeners.isEmpty();
     }
 
@@ -129,214 +113,148 @@ public final class TopicFollower implements AutoCloseable {
 
     @Override
     public void close() {
-        synchronized (this) {
+        run(() -> {
             isClosed = true;
             if (checks != null) checks.cancel();
-            stopFetch();
-            barriers.forEach(barrier -> barrier.ends().clear());
+            listeners.clear();
+            follow();
+        });
+    }
+
+    /** Calls the core under the lock, and completes the syncs outside of it. */
+    private void run(Runnable event) {
+        List<CompletableFuture<Void>> synced;
+        synchronized (this) {
+            event.run();
+            synced = core.takeSynced();
         }
-        passBarriers();
+        synced.forEach(sync -> sync.complete(null));
+    }
+
+    private void follow() {
+        TopicImage topic = isClosed ? null : context.metadata().image().topics().get(name);
+        if (topic == null) core.follow(null, List.of());
+        else
+            core.follow(
+                    topic.id(),
+                    IntStream.range(0, topic.partitions().size())
+                            .filter(isFollowed).mapToObj(number -> new TopicPartition(name, number))
+                            .toList());
     }
 
     private void askForEnds(CompletableFuture<Void> round) {
-        check();
-        List<TopicPartition> all = partitions();
-        // A new leader's high watermark may be below acknowledged records, which a copy of the whole topic must not
-        // lack.
+        TopicId topic;
+        List<TopicPartition> all;
+        synchronized (this) {
+            follow();
+            topic = core.topic();
+            all = core.partitions();
+        }
+        // A copy of the whole topic needs acknowledged records that a new leader's high watermark may not cover.
         var ends = start != Start.END
                 ? context.topics().exactBounds(all)
                 : context.topics().bounds(all);
-        ends.whenComplete((bounds, failure) -> {
-            if (!addBarrier(all, failure == null ? bounds : Map.of(), round)) {
-                context.retryLater(() -> askForEnds(round));
-                return;
-            }
-            passBarriers();
-            CompletableFuture<Void> next = takeNextSync();
-            if (next != null) context.system().executionContext().execute(() -> askForEnds(next));
-        });
+        ends.whenComplete((bounds, failure) -> run(() -> {
+            if (core.await(topic, all, failure == null ? bounds : Map.of(), round)) startNextSync();
+            else context.retryLater(() -> askForEnds(round));
+        }));
     }
 
-    private synchronized @Nullable CompletableFuture<Void> takeNextSync() {
+    private void startNextSync() {
         CompletableFuture<Void> next = nextSync;
         nextSync = null;
         isSyncing = next != null;
-        return next;
+        if (next != null) context.system().executionContext().execute(() -> askForEnds(next));
     }
 
-    private synchronized boolean addBarrier(
-            List<TopicPartition> asked, Map<TopicPartition, Bounds> bounds, CompletableFuture<Void> round) {
-        Map<Integer, Long> ends = new HashMap<>();
-        if (!isClosed) {
-            if (!asked.equals(partitions())) return false;
-            for (TopicPartition partition : asked) {
-                Bounds known = bounds.get(partition);
-                if (known != null) ends.put(partition.partition(), known.end());
-                else if (start != Start.END || !offsets.containsKey(partition.partition())) return false;
+    private void fetched(PartitionRecords read) {
+        TopicPartition partition = TopicCalls.partition(read);
+        Long offset = core.fetchOffset(partition);
+        try {
+            if (read.hasError()) throw CallFailure.of(read.getError());
+            while (offset != null && offset < read.getNextOffset()) {
+                RecordPage page = RecordPage.of(read, offset);
+                offset = page.nextOffset();
+                core.read(partition, page.records(), offset);
             }
+        } catch (CallFailure | RefusedException failure) {
+            refused(List.of(partition), failure);
         }
-        barriers.add(new Barrier(ends, round));
-        return true;
     }
 
-    private void passBarriers() {
-        List<Barrier> passed = new ArrayList<>();
-        synchronized (this) {
-            if (barriers.isEmpty()) return;
-            for (Barrier barrier : barriers) {
-                barrier.ends().entrySet().removeIf(end -> offsets.getOrDefault(end.getKey(), -1L) >= end.getValue());
-                if (barrier.ends().isEmpty()) passed.add(barrier);
-            }
-            barriers.removeAll(passed);
-        }
-        for (Barrier barrier : passed) barrier.passed().complete(null);
-    }
-
-    /** Looks for a new topic and new partitions. */
-    private void check() {
-        synchronized (this) {
-            TopicImage before = topic;
-            TopicImage now = context.metadata().image().topics().get(name);
-            boolean isSame = before != null && now != null && before.id().equals(now.id());
-            if (isClosed || (before == null && now == null)) return;
-            if (isSame && partitionCount(before) == partitionCount(now)) return;
-            if (before != null && !isSame) forget(before);
-            topic = now;
-            restart();
-        }
-        passBarriers();
-    }
-
-    private void forget(TopicImage deleted) {
-        offsets.clear();
-        partitionsFromEnd = 0;
-        barriers.forEach(barrier -> barrier.ends().clear());
-        listeners.forEach(listener -> listener.deleted(deleted.id()));
-    }
-
-    private void restart() {
-        stopFetch();
-        TopicImage known = topic;
-        if (isClosed || known == null) return;
-        for (int number = partitionsFromEnd; number < partitionCount(known); number++)
-            if (isFollowed.test(number)) open(known, number, 0);
-        if (offsets.size() < partitions().size()) locate(known);
-        if (offsets.isEmpty() || fetch != null) return;
-        FetchRequest.Builder request =
-                FetchRequest.newBuilder().setMaxBytes(context.settings().fetchBytes());
-        offsets.forEach((number, offset) ->
-                request.addPartitions(TopicCalls.from(new TopicPartition(name, number), TopicCalls.at(offset))));
-        SharedKillSwitch own = KillSwitches.shared("follower");
-        fetch = own;
-        Source.lazySource(() -> context.fetch().fetchStream(request.build()))
-                .via(own.<FetchResponse>flow())
-                .runForeach(response -> fetched(own, known, response), context.system())
-                .whenComplete((done, failure) -> ended(own, known, failure));
-    }
-
-    private void open(TopicImage known, int number, long offset) {
-        if (offsets.putIfAbsent(number, offset) == null)
-            listeners.forEach(listener -> listener.opened(new TopicIdPartition(known.id(), number), offset));
-    }
-
-    private void stopFetch() {
-        if (fetch != null) fetch.shutdown();
-        fetch = null;
-    }
-
-    private void fetched(SharedKillSwitch own, TopicImage known, FetchResponse response) {
-        synchronized (this) {
-            if (!own.equals(fetch)) return;
-            for (PartitionRecords records : response.getPartitionsList()) {
-                if (records.hasError()) refused(known, CallFailure.of(records.getError()));
-                else advance(known, records.getPartition(), RecordProtos.records(records), records.getNextOffset());
-            }
-        }
-        passBarriers();
-    }
-
-    private void advance(TopicImage known, int number, List<LogRecord> records, long next) {
-        offsets.put(number, next);
-        for (Listener listener : listeners) listener.read(new TopicIdPartition(known.id(), number), records, next);
-    }
-
-    private synchronized void ended(SharedKillSwitch own, TopicImage known, @Nullable Throwable failure) {
-        if (!own.equals(fetch)) return;
-        if (failure == null) restartLater();
-        else refused(known, CallFailure.of(failure));
-    }
-
-    /** The other partitions are still read until the restart. */
-    private void refused(TopicImage known, CallFailure why) {
-        if (!why.isRecoverable() && !hasLoggedFailure) {
+    /** @param failure null if the fetch has ended without one */
+    private void refused(List<TopicPartition> partitions, @Nullable Throwable failure) {
+        CallFailure why = failure == null ? null : CallFailure.of(failure);
+        if (why != null && !why.isRecoverable() && !hasLoggedFailure) {
             hasLoggedFailure = true;
             LOG.warn("cannot read topic {} for its subscribers, and will retry: {}", name, why.getMessage());
         }
-        if (why.code() == Status.Code.OUT_OF_RANGE) locate(known);
-        else restartLater();
+        core.refused(partitions, why != null && why.code() == Status.Code.OUT_OF_RANGE);
     }
 
-    private void restartLater() {
-        if (isRetryDue) return;
-        isRetryDue = true;
-        context.retryLater(() -> {
-            synchronized (this) {
-                isRetryDue = false;
-                restart();
-            }
-        });
-    }
+    private final class Effects implements FollowerCore.Effects {
 
-    /** Asks the leaders for the ends that are not known yet, and for the bounds of the logs that the offsets have left. */
-    private void locate(TopicImage known) {
-        if (isLocating) return;
-        isLocating = true;
-        Map<TopicPartition, Long> asked = new HashMap<>();
-        offsets.forEach((number, offset) -> asked.put(new TopicPartition(name, number), offset));
-        List<TopicPartition> unknown = partitions().stream()
-                .filter(partition -> !asked.containsKey(partition))
-                .toList();
-        var ends = context.topics().bounds(unknown).exceptionally(failure -> Map.of());
-        var outside = context.topics().outOfRange(asked).exceptionally(failure -> Map.of());
-        ends.thenAcceptBothAsync(
-                outside,
-                (found, left) -> {
-                    located(known, found, left, asked);
-                    passBarriers();
-                },
-                context.system().executionContext());
-    }
-
-    private synchronized void located(
-            TopicImage known,
-            Map<TopicPartition, Bounds> ends,
-            Map<TopicPartition, Bounds> outside,
-            Map<TopicPartition, Long> asked) {
-        isLocating = false;
-        if (topic == null || !topic.id().equals(known.id()) || (ends.isEmpty() && outside.isEmpty())) {
-            restartLater();
-            return;
+        @Override
+        public void opened(TopicIdPartition partition, long offset) {
+            listeners.forEach(listener -> listener.opened(partition, offset));
         }
-        ends.forEach((partition, bounds) -> open(known, partition.partition(), bounds.end()));
-        outside.forEach((partition, bounds) -> {
-            Long offset = offsets.get(partition.partition());
-            if (offset == null || !offset.equals(asked.get(partition))) return;
+
+        @Override
+        public void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset) {
+            listeners.forEach(listener -> listener.read(partition, records, nextOffset));
+        }
+
+        @Override
+        public void deleted(TopicId topic) {
+            listeners.forEach(listener -> listener.deleted(topic));
+        }
+
+        @Override
+        public void fetch(Map<TopicPartition, Long> offsets) {
+            if (fetch != null) fetch.shutdown();
+            SharedKillSwitch own = KillSwitches.shared("follower");
+            fetch = own;
+            if (offsets.isEmpty()) return;
+            FetchRequest.Builder request = RecordPage.request(context.settings().fetchBytes());
+            offsets.forEach(
+                    (partition, offset) -> request.addPartitions(TopicCalls.from(partition, TopicCalls.at(offset))));
+            Executor whileCurrent = event -> run(() -> {
+                if (own.equals(fetch)) event.run();
+            });
+            Source.lazySource(() -> context.fetch().fetchStream(request.build()))
+                    .via(own.<FetchResponse>flow())
+                    .runForeach(
+                            response -> whileCurrent.execute(
+                                    () -> response.getPartitionsList().forEach(read -> fetched(read))),
+                            context.system())
+                    .whenCompleteAsync(
+                            (done, failure) -> whileCurrent.execute(() -> refused(core.partitions(), failure)),
+                            context.system().executionContext());
+        }
+
+        @Override
+        public void locate(TopicId topic, List<TopicPartition> unknown, Map<TopicPartition, Long> offsets) {
+            var ends = context.topics().bounds(unknown).exceptionally(failure -> Map.of());
+            var outside = context.topics().outOfRange(offsets).exceptionally(failure -> Map.of());
+            ends.thenAcceptBothAsync(
+                    outside,
+                    (found, left) -> {
+                        left.forEach(
+                                (partition, bounds) -> warn(partition, offsets.getOrDefault(partition, 0L), bounds));
+                        run(() -> core.located(topic, found, left, offsets));
+                    },
+                    context.system().executionContext());
+        }
+
+        private static void warn(TopicPartition partition, long offset, Bounds bounds) {
             long next = offset < bounds.start() ? bounds.start() : bounds.end();
             if (offset > 0)
                 LOG.warn("offset {} is no longer in {}; its subscribers continue at {}", offset, partition, next);
-            advance(known, partition.partition(), List.of(), next);
-        });
-        restart();
-    }
+        }
 
-    private synchronized List<TopicPartition> partitions() {
-        return IntStream.range(0, partitionCount(topic))
-                .filter(isFollowed)
-                .mapToObj(number -> new TopicPartition(name, number))
-                .toList();
-    }
-
-    private static int partitionCount(@Nullable TopicImage image) {
-        return image == null ? 0 : image.partitions().size();
+        @Override
+        public void retryLater() {
+            context.retryLater(() -> run(core::retry));
+        }
     }
 }

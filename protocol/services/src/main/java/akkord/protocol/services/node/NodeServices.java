@@ -2,6 +2,7 @@ package akkord.protocol.services.node;
 
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.grpc.health.v1.Health;
+import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Relay;
@@ -69,7 +70,8 @@ public final class NodeServices {
             List<ServiceModule> modules,
             GuardContext guards,
             Clients clients,
-            OwnWrites ownWrites) {
+            OwnWrites ownWrites,
+            Fetch fetch) {
         this.system = system;
         this.clients = clients;
         this.ownWrites = ownWrites;
@@ -87,7 +89,7 @@ public final class NodeServices {
                 .collect(Collectors.toSet()));
         all.add(new Service<>(Health.name, Health.class, health));
         guarded = new GuardedServices(all, rights, guards);
-        sharedReader = Suppliers.memoize(() -> new SharedReader(system, metadata, ownClient(), security));
+        sharedReader = Suppliers.memoize(() -> new SharedReader(system, metadata, ownClient(), fetch, security));
     }
 
     private static <S> S refusing(Class<S> service, String why) {

@@ -107,7 +107,7 @@ public final class CoreServices implements ServiceModule {
         List<ServiceModule> all =
                 Stream.concat(Stream.of(this, queues), Stream.of(others)).toList();
         Clients clients = new Clients(system, queues::queues, queues);
-        return new NodeServices(system, context, all, parts.guards, clients, parts.produce);
+        return new NodeServices(system, context, all, parts.guards, clients, parts.produce, parts.fetch);
     }
 
     @Override
