@@ -2,6 +2,7 @@ package akkord.actors.exchange.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.exchange.CopyCore;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.exchange.ExchangeType;
 import akkord.protocol.exchange.Topology;
@@ -66,7 +67,7 @@ final class SimulatedTopology {
         for (int step = 0; step < HEALED_STEPS; step++) step();
         assertThat(confirmed).as("the confirmed exchanges").isEqualTo(requested).hasSizeGreaterThan(10);
         for (Node node : nodes)
-            assertThat(node.copy.exchanges("/"))
+            assertThat(node.core.view().copy().exchanges("/"))
                     .as("the copy of node %d", node.id)
                     .map(Exchange::name)
                     .containsAll(confirmed);
@@ -81,9 +82,9 @@ final class SimulatedTopology {
             network.remove(random.nextInt(network.size())).run();
         if (random.nextBoolean()) write();
         for (Node node : nodes)
-            if (now < node.leaseEndMillis)
+            if (now < node.core.view().leaseEndMillis())
                 for (String name : confirmed)
-                    if (node.copy.exchange("/", name) == null)
+                    if (node.core.view().copy().exchange("/", name) == null)
                         throw new AssertionError("node " + node.id + " routes without " + name);
     }
 
@@ -129,11 +130,7 @@ final class SimulatedTopology {
 
     private final class Node {
         final int id;
-        Topology copy = new Topology(new Topology.Listener() {});
-        Topology loading = copy;
-        long log;
-        int position;
-        long leaseEndMillis;
+        final CopyCore<Topology> core = new CopyCore<>(() -> new Topology(new Topology.Listener() {}), copy -> copy);
         long requests;
         long nextRequestMillis;
 
@@ -155,8 +152,7 @@ final class SimulatedTopology {
             nextRequestMillis = now + LEASE_MILLIS / 2;
             long number = ++requests;
             long sentMillis = now;
-            TopologyRequest follow = new TopologyRequest.Follow(
-                    id, "process-" + id, 0, log, position, copy != loading, now < leaseEndMillis);
+            TopologyRequest follow = core.nextRequest(id, "process-" + id, 0, now);
             transmit(() -> actor.handle(
                     follow,
                     changes -> transmit(() -> {
@@ -166,13 +162,8 @@ final class SimulatedTopology {
 
         void apply(TopologyReply.Changes changes, long sentMillis) {
             nextRequestMillis = now;
-            if (changes.log() != log) loading = new Topology(new Topology.Listener() {});
-            changes.changes().forEach(loading::apply);
-            log = changes.log();
-            position = changes.next();
-            if (changes.leaseMillis() == 0) return;
-            copy = loading;
-            leaseEndMillis = (fault == Fault.LEASE_FROM_THE_REPLY ? now : sentMillis) + changes.leaseMillis();
+            core.apply(changes);
+            core.renew(changes, fault == Fault.LEASE_FROM_THE_REPLY ? now : sentMillis);
         }
     }
 }

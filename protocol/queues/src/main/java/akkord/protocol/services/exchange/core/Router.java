@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A topology with indexes of its bindings, which finds the destinations of a message. Not thread-safe. */
+/** A topology with indexes of its bindings, which finds the destinations of a message. Several threads may route while none changes it. */
 public final class Router {
 
     private record Source(String host, String exchange) {}

@@ -3,8 +3,16 @@ package akkord.protocol.services.exchange.routing;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.exchange.CopyCore;
 import akkord.protocol.exchange.TopologyChange;
 import akkord.protocol.exchange.TopologyReply;
 import akkord.protocol.exchange.TopologyRequest;
@@ -12,14 +20,15 @@ import akkord.protocol.exchange.TopologyRules;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.exchange.core.Router;
+import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,55 +37,65 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's copy of the topology. It follows the controller's node by long polling from the first use on, and is used only while it has
- * a lease: no change that it lacks has then been confirmed. Any thread.
+ * This node's copy of the topology. An actor, the shell of a {@link CopyCore}, follows the controller's node from the first use on,
+ * and publishes the copy with its lease. Connections route with it beside each other, without a message. Any thread.
  */
 final class TopologyCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopologyCopy.class);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
-    private record Waiter(Runnable call, CompletableFuture<?> result, long sinceNanos) {}
+    private sealed interface Message {}
+
+    private record Waiter(Runnable call, CompletableFuture<?> result, long sinceMillis) implements Message {}
+
+    private record Replied(@Nullable TopologyReply reply, long sentMillis) implements Message {}
+
+    private record Applied(TopologyReply.Changes reply, long sentMillis, long imageVersion) implements Message {}
+
+    private record Poll() implements Message {}
 
     private final ExchangeContext context;
     private final ExchangeSettings settings;
     private final Consumer<Boolean> onRenewal;
 
-    // Guarded by this.
-    private final Deque<Waiter> waiters = new ArrayDeque<>();
-    private Router router = new Router();
-    private boolean isFollowing;
-    private boolean isDraining;
-    private boolean isStopped;
-    private long leaseEndNanos = System.nanoTime();
+    private final ActorRef<Message> actor;
 
-    // Used only by the one poll in progress.
-    private @Nullable Router loading;
-    private long log;
-    private int position;
+    /** A change is applied in place, since a new copy for each would cost as much as all bindings. Only then do readers wait. */
+    private final ReadWriteLock changing = new ReentrantReadWriteLock();
+
+    /** The calls that the actor has not run yet. No later one may overtake them. */
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    private volatile CopyCore.View<Router> view = new CopyCore.View<>(new Router(), Long.MIN_VALUE);
+    private volatile boolean isFollowing;
+    private volatile boolean isStopped;
 
     /** @param onRenewal called after each renewal of the lease, with whether this node is to forward the records of topics */
     TopologyCopy(ExchangeContext context, ExchangeSettings settings, Consumer<Boolean> onRenewal) {
         this.context = context;
         this.settings = settings;
         this.onRenewal = onRenewal;
+        actor = context.system().systemActorOf(Behaviors.<Message>setup(Follower::new), "topology-copy", Props.empty());
     }
 
     /** Runs {@code call} at once if the copy has a lease, and otherwise when it has one again. Calls keep their order. Never throws. */
     <T> CompletionStage<T> whenCurrent(Supplier<? extends CompletionStage<T>> call) {
-        synchronized (this) {
-            if (!hasLease() || isDraining || !waiters.isEmpty()) return enqueue(call);
-        }
-        return attempt(call);
+        return waiting.get() == 0 && hasLease() ? attempt(call) : enqueue(call);
     }
 
     /** The function must not block or keep the router. */
-    synchronized <T> T read(Function<Router, T> reader) {
-        return reader.apply(router);
+    <T> T read(Function<Router, T> reader) {
+        changing.readLock().lock();
+        try {
+            return reader.apply(view.copy());
+        } finally {
+            changing.readLock().unlock();
+        }
     }
 
-    synchronized boolean hasLease() {
-        return !isStopped && System.nanoTime() - leaseEndNanos < 0;
+    boolean hasLease() {
+        return !isStopped && SteadyTime.millis() < view.leaseEndMillis();
     }
 
     /** Completes when the change counts on every node. It is repeated while the controller moves. */
@@ -90,17 +109,15 @@ final class TopologyCopy {
 
     /** Gives up the lease, so that changes need not wait for this node. */
     CompletionStage<?> stop() {
-        synchronized (this) {
-            isStopped = true;
-            if (!isFollowing) return completedFuture(null);
-        }
-        failWaiters(0);
+        isStopped = true;
+        if (!isFollowing) return completedFuture(null);
+        actor.tell(new Poll());
         return context.topology()
                 .ask(new TopologyRequest.Leave(process()), attemptTimeout().dividedBy(3))
                 .handle((left, silent) -> null);
     }
 
-    synchronized boolean isStopped() {
+    boolean isStopped() {
         return isStopped;
     }
 
@@ -109,9 +126,8 @@ final class TopologyCopy {
             requireFeature();
             if (isStopped) throw unavailable();
             CompletableFuture<CompletionStage<T>> started = new CompletableFuture<>();
-            waiters.add(new Waiter(() -> started.complete(attempt(call)), started, System.nanoTime()));
-            if (!isFollowing) context.executor().execute(this::poll);
-            isFollowing = true;
+            waiting.incrementAndGet();
+            actor.tell(new Waiter(() -> started.complete(attempt(call)), started, SteadyTime.millis()));
             return started.thenCompose(result -> result);
         });
     }
@@ -133,89 +149,86 @@ final class TopologyCopy {
                 .thenCompose(next -> next);
     }
 
-    private void poll() {
-        if (isStopped()) return;
-        failWaiters(settings.requestTimeout().toNanos());
-        long sentNanos = System.nanoTime();
-        attempt(() -> context.topology().ask(nextRequest(), attemptTimeout()))
-                .thenComposeAsync(
-                        reply -> reply instanceof TopologyReply.Changes changes
-                                ? apply(changes, sentNanos)
-                                : context.after(RETRY_PAUSE),
-                        context.executor())
-                .exceptionallyCompose(failure -> {
-                    LOG.debug("the exchanges and bindings could not be read: {}", failure.toString());
-                    return context.after(RETRY_PAUSE);
-                })
-                .thenRunAsync(this::poll, context.executor());
-    }
+    private final class Follower extends AbstractBehavior<Message> {
+        private final CopyCore<Router> core = new CopyCore<>(Router::new, Router::topology);
+        private final Deque<Waiter> waiters = new ArrayDeque<>();
 
-    private TopologyRequest nextRequest() {
-        return new TopologyRequest.Follow(
-                context.nodeId(),
-                process(),
-                context.metadata().image().version(),
-                log,
-                position,
-                loading != null,
-                hasLease());
-    }
-
-    /** The next request acknowledges the changes, so it waits until this node's image has the queues that they name. */
-    private CompletionStage<Void> apply(TopologyReply.Changes reply, long sentNanos) {
-        if (reply.log() != log) loading = new Router();
-        log = 0;
-        Router changed;
-        long imageVersion;
-        synchronized (this) {
-            changed = loading == null ? router : loading;
-            reply.changes().forEach(changed.topology()::apply);
-            imageVersion = changed.topology().imageVersion();
+        Follower(ActorContext<Message> own) {
+            super(own);
         }
-        log = reply.log();
-        position = reply.next();
-        if (reply.leaseMillis() == 0) return completedFuture(null);
-        return awaitImage(imageVersion)
-                .thenRunAsync(
-                        () -> renew(changed, sentNanos + TimeUnit.MILLISECONDS.toNanos(reply.leaseMillis())),
-                        context.executor())
-                .thenRun(() -> onRenewal.accept(reply.forwards()));
-    }
 
-    private CompletionStage<?> awaitImage(long version) {
-        return context.metadata()
-                .await(image -> image.version() >= version, settings.lease())
-                .exceptionallyCompose(late -> {
-                    failWaiters(settings.requestTimeout().toNanos());
-                    return isStopped()
-                            ? failedFuture(late)
-                            : awaitImage(version)
-                                    .thenApply(reached -> context.metadata().image());
-                });
-    }
-
-    private void renew(Router current, long endNanos) {
-        loading = null;
-        synchronized (this) {
-            router = current;
-            leaseEndNanos = endNanos;
+        @Override
+        public Receive<Message> createReceive() {
+            return newReceiveBuilder().onAnyMessage(this::onMessage).build();
         }
-        for (Waiter next = nextWaiter(); next != null; next = nextWaiter()) next.call.run();
-    }
 
-    private synchronized @Nullable Waiter nextWaiter() {
-        Waiter next = hasLease() ? waiters.poll() : null;
-        isDraining = next != null;
-        return next;
-    }
-
-    private void failWaiters(long ageNanos) {
-        List<Waiter> overdue = new ArrayList<>();
-        synchronized (this) {
-            long now = System.nanoTime();
-            while (!waiters.isEmpty() && now - waiters.element().sinceNanos >= ageNanos) overdue.add(waiters.remove());
+        private Behavior<Message> onMessage(Message message) {
+            try {
+                if (message instanceof Replied replied) onReplied(replied);
+                else if (message instanceof Applied applied) onApplied(applied);
+                else if (message instanceof Waiter waiter) waiters.add(waiter);
+                if (message instanceof Poll || !isFollowing) poll();
+            } catch (RuntimeException failure) {
+                LOG.warn("the exchanges and bindings could not be read: {}", failure.toString());
+                getContext().scheduleOnce(RETRY_PAUSE, getContext().getSelf(), new Poll());
+            }
+            serveWaiters();
+            return this;
         }
-        overdue.forEach(waiter -> waiter.result.completeExceptionally(unavailable()));
+
+        private void poll() {
+            isFollowing = true;
+            if (isStopped) return;
+            long sentMillis = SteadyTime.millis();
+            TopologyRequest request = core.nextRequest(
+                    context.nodeId(), process(), context.metadata().image().version(), sentMillis);
+            getContext()
+                    .pipeToSelf(
+                            context.topology().ask(request, attemptTimeout()),
+                            (reply, lost) -> new Replied(reply, sentMillis));
+        }
+
+        private void onReplied(Replied replied) {
+            if (!(replied.reply instanceof TopologyReply.Changes changes)) {
+                getContext().scheduleOnce(RETRY_PAUSE, getContext().getSelf(), new Poll());
+                return;
+            }
+            long imageVersion;
+            changing.writeLock().lock();
+            try {
+                imageVersion = core.apply(changes);
+            } finally {
+                changing.writeLock().unlock();
+            }
+            if (changes.leaseMillis() == 0) poll();
+            else onApplied(new Applied(changes, replied.sentMillis, imageVersion));
+        }
+
+        /** The next request acknowledges the changes, so it waits until this node's image has the queues that they name. */
+        private void onApplied(Applied applied) {
+            if (isStopped) return;
+            if (context.metadata().image().version() < applied.imageVersion) {
+                getContext()
+                        .pipeToSelf(
+                                context.metadata()
+                                        .await(image -> image.version() >= applied.imageVersion, settings.lease()),
+                                (image, late) -> applied);
+                return;
+            }
+            view = core.renew(applied.reply, applied.sentMillis);
+            serveWaiters();
+            onRenewal.accept(applied.reply.forwards());
+            poll();
+        }
+
+        private void serveWaiters() {
+            long overdueMillis = SteadyTime.millis() - settings.requestTimeout().toMillis();
+            for (; !waiters.isEmpty(); waiting.decrementAndGet()) {
+                if (hasLease()) waiters.remove().call.run();
+                else if (!isStopped && waiters.element().sinceMillis > overdueMillis) return;
+                else waiters.remove().result.completeExceptionally(unavailable());
+            }
+        }
     }
 
     private void requireFeature() {

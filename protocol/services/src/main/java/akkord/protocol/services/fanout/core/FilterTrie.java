@@ -2,6 +2,7 @@ package akkord.protocol.services.fanout.core;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Values by filter. A match visits each node at most once for each level of the name, however many wildcards the filters have, and
- * does not recurse. Not thread-safe, not even for matching.
+ * does not recurse. Several threads may match while none changes the trie.
  */
 public final class FilterTrie<V> {
 
@@ -32,9 +33,6 @@ public final class FilterTrie<V> {
 
         @Nullable
         Set<V> values;
-
-        /** The step of a match that last reached this node. */
-        long reachedAt;
 
         Node(@Nullable Node<V> parent, String level, boolean isMany) {
             this.parent = parent;
@@ -77,7 +75,6 @@ public final class FilterTrie<V> {
 
     private final FilterSyntax syntax;
     private final Node<V> root = new Node<>(null, "", false);
-    private long step;
 
     public FilterTrie(FilterSyntax syntax) {
         this.syntax = syntax;
@@ -139,15 +136,14 @@ public final class FilterTrie<V> {
         boolean isHidden = syntax.hidesDollarNames() && name.startsWith("$");
         List<Node<V>> reached = new ArrayList<>();
         List<Node<V>> next = new ArrayList<>();
-        step++;
+        Set<Node<V>> manyReached = new HashSet<>();
         if (isHidden) reached.add(root);
-        else reach(root, reached);
+        else reach(root, reached, manyReached);
         for (String level : syntax.levels(name)) {
-            step++;
             for (Node<V> node : reached) {
-                if (node.isMany) reach(node, next);
-                reach(node.child(level), next);
-                if (!isHidden || node.parent != null) reach(node.child(syntax.one()), next);
+                if (node.isMany) next.add(node);
+                if (!level.equals(syntax.one())) reach(node.child(level), next, manyReached);
+                if (!isHidden || node.parent != null) reach(node.child(syntax.one()), next, manyReached);
             }
             List<Node<V>> before = reached;
             reached = next;
@@ -158,10 +154,10 @@ public final class FilterTrie<V> {
         return reached;
     }
 
-    /** Also reaches the wildcards for many levels below the node, since they may match no level. */
-    private void reach(@Nullable Node<V> first, List<Node<V>> reached) {
-        for (Node<V> node = first; node != null && node.reachedAt != step; node = node.child(syntax.many())) {
-            node.reachedAt = step;
+    /** Also reaches the wildcards for many levels below the node, since they may match no level. Those then stay reached. */
+    private void reach(@Nullable Node<V> first, List<Node<V>> reached, Set<Node<V>> manyReached) {
+        for (Node<V> node = first; node != null; node = node.child(syntax.many())) {
+            if (node.isMany && !manyReached.add(node)) return;
             reached.add(node);
         }
     }
