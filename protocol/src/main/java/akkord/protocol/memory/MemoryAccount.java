@@ -131,6 +131,10 @@ public final class MemoryAccount implements AutoCloseable {
         if (cancelled != null) budget.executor.execute(() -> cancelled.granted().completeExceptionally(refusal()));
     }
 
+    boolean isWithinShare(long bytes) {
+        return budget.isWithinShare(pool, bytes);
+    }
+
     void evict() {
         try {
             onEvicted.run();

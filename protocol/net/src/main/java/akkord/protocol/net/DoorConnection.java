@@ -207,6 +207,11 @@ public final class DoorConnection {
         return !pauses.isEmpty();
     }
 
+    /** Whether the node does not read although the client does. A client that does not read may be the reason for a pause. */
+    public boolean isPausedByNode() {
+        return isPaused() && channel.isWritable();
+    }
+
     void pauseFor(long nanos) {
         if (nanos <= 0) return;
         if (mute == null) mute = new Mute(channel, () -> setPaused(Mute.class, false));

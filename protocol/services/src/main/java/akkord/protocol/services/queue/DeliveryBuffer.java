@@ -3,6 +3,7 @@ package akkord.protocol.services.queue;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.queue.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -86,6 +87,13 @@ public final class DeliveryBuffer implements DeliveryListener {
         if (waiting.isEmpty() && !isPinned) written.complete(null);
     }
 
+    /** Takes the next message, for a door that writes it at once. */
+    public @Nullable QueueDelivery poll() {
+        QueueDelivery next = peek();
+        if (next != null) remove();
+        return next;
+    }
+
     /** While the door writes a removed message from a copy that it cannot drop, the message stays counted, and a stall ends the consumer. */
     public void setPinned(boolean isPinned) {
         this.isPinned = isPinned;
@@ -100,6 +108,13 @@ public final class DeliveryBuffer implements DeliveryListener {
     /** Whether the consumer holds no message that is still to be written. */
     public boolean isEmpty() {
         return waiting.isEmpty() && dropped.isEmpty();
+    }
+
+    /** Stops the consumer's deliveries, and releases the messages that the client has not seen. */
+    public CompletionStage<Void> stop(Subscription consumer) {
+        CompletionStage<Void> stopped = consumer.prefetch(0);
+        stop(unseen -> consumer.settle(unseen, Outcome.RELEASE));
+        return stopped;
     }
 
     /**

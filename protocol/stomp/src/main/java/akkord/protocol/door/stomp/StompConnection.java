@@ -10,11 +10,13 @@ import akkord.protocol.door.stomp.frame.FrameEncoder;
 import akkord.protocol.door.stomp.frame.FrameWriter;
 import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.frame.Version;
-import akkord.protocol.door.stomp.subscription.SessionMemory;
 import akkord.protocol.door.stomp.subscription.SubscriptionContext;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.SteppedAccount;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.net.DoorConnection;
+import akkord.protocol.net.KeepAlive;
 import akkord.protocol.services.access.LoginRequest;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
@@ -24,6 +26,7 @@ import akkord.protocol.services.node.NodeServices;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -55,7 +58,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
     private final String server;
     private final FrameDecoder decoder;
     private final Sequencer sequencer;
-    private final SessionMemory memory;
+    private final SteppedAccount memory;
     private Version version = Version.V1_0;
     private @Nullable Session session;
     private @Nullable CompletableFuture<?> awaitedSender;
@@ -79,7 +82,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
         this.server = server;
         decoder = new FrameDecoder(settings.frames());
         sequencer = new Sequencer(settings.inFlightMax(), settings.inFlightBytesMax(), this, this::runAfter);
-        memory = new SessionMemory(NodeMemory.of(services.system()));
+        memory = new SteppedAccount(NodeMemory.of(services.system()).open(Pool.DOOR_CONNECTIONS));
         connection.onStop(() ->
                 fail(new StompException(Status.Code.UNAVAILABLE, "the node is stopping; connect to another node")));
     }
@@ -238,9 +241,10 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
                 .header("server", server)
                 .header("heart-beat", terms.sendMillis() + "," + terms.receiveMillis())
                 .withoutBody(channel.alloc()));
-        ChannelHandlerContext own = channel.pipeline().context(this);
-        if (own == null || terms.sendMillis() + terms.receiveMillis() == 0) return;
-        channel.pipeline().addBefore(own.name(), null, new HeartBeats(connection, terms, () -> onSilent(terms)));
+        if (terms.sendMillis() + terms.receiveMillis() == 0) return;
+        KeepAlive.before(this, connection)
+                .send(terms.sendMillis(), () -> channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {'\n'})))
+                .expect(2L * terms.receiveMillis(), connection::isPausedByNode, () -> onSilent(terms));
     }
 
     /** Does not wait for the frames in flight, since one of them may wait for this client to read. */

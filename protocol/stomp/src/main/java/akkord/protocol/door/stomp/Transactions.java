@@ -4,7 +4,7 @@ import static akkord.protocol.door.stomp.frame.StompException.quoted;
 
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.StompException;
-import akkord.protocol.door.stomp.subscription.SessionMemory;
+import akkord.protocol.memory.SteppedAccount;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,13 +16,13 @@ final class Transactions {
     static final String HEADER = "transaction";
 
     private final long bytesMax;
-    private final SessionMemory memory;
+    private final SteppedAccount memory;
     /** Each list starts with its BEGIN. */
     private final Map<String, List<Frame>> open = new HashMap<>();
 
     private long bytes;
 
-    Transactions(long bytesMax, SessionMemory memory) {
+    Transactions(long bytesMax, SteppedAccount memory) {
         this.bytesMax = bytesMax;
         this.memory = memory;
     }

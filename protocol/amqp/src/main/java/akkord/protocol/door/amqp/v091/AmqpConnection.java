@@ -18,8 +18,10 @@ import akkord.protocol.door.amqp.v091.frame.Method;
 import akkord.protocol.door.amqp.v091.frame.MethodId;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.SteppedAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.net.DoorConnection;
+import akkord.protocol.net.KeepAlive;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.VirtualHost;
 import io.netty.buffer.ByteBuf;
@@ -46,23 +48,18 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
     /** The memory budget has no callback for a caller that reserves nothing. */
     private static final long MEMORY_POLL_MILLIS = 10;
 
-    /** The count in the memory budget moves in steps, so that a message seldom takes the budget's lock. */
-    private static final long MEMORY_STEP_BYTES = 4 << 10;
-
     private final DoorConnection connection;
     private final Channel socket;
     private final AmqpSettings settings;
     private final CommandDecoder decoder;
     private final Output output;
     private final Handshake handshake;
-    private final Heartbeats heartbeats;
     private final PublishWindow window;
     private final MemoryBudget budget;
-    private final MemoryAccount memory;
+    private final SteppedAccount memory;
     private final String peer;
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private int unreadHeaderBytes = Long.BYTES;
-    private long countedBytes;
     private @Nullable VirtualHost host;
     private @Nullable Channels channels;
     /** Writes the connection's last frame. Set once the connection is ending. */
@@ -87,9 +84,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
         decoder = new CommandDecoder(settings.frames());
         output = new Output(socket, this::runSoon);
         handshake = start.apply(output);
-        heartbeats = new Heartbeats(connection, output);
         window = new PublishWindow(budget, settings.inFlightBytesMax());
-        memory = budget.open(Pool.DOOR_CONNECTIONS);
+        memory = new SteppedAccount(budget.open(Pool.DOOR_CONNECTIONS));
         peer = connection.address().getHostAddress() + ":" + connection.remote().getPort();
     }
 
@@ -102,7 +98,6 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        heartbeats.heard();
         int headerBytes = Math.min(unreadHeaderBytes, bytes.readableBytes());
         unreadHeaderBytes -= headerBytes;
         if (farewell != null) bytes.release();
@@ -250,7 +245,17 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
     private void tune(Handshake.Tuning tuning) {
         decoder.tune(tuning.frameBytesMax(), tuning.channelMax());
         output.tune(tuning.frameBytesMax());
-        heartbeats.start(tuning.heartbeatSeconds());
+        long seconds = tuning.heartbeatSeconds();
+        if (seconds == 0) return;
+        KeepAlive.before(this, connection)
+                .send(1000 * seconds, () -> {
+                    output.heartbeat();
+                    output.flush();
+                })
+                .expect(
+                        2000 * seconds,
+                        connection::isPausedByNode,
+                        () -> connection.abort("it has sent no heartbeat for " + 2 * seconds + " s"));
     }
 
     private void opened(VirtualHost opened) {
@@ -343,15 +348,10 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
     }
 
     private void count(long heldBytes) {
-        long wanted = heldBytes / MEMORY_STEP_BYTES * MEMORY_STEP_BYTES;
-        if (wanted <= countedBytes) memory.release(countedBytes - wanted);
-        else if (!memory.tryReserve(wanted - countedBytes) && !memory.addUnlessOverdrawn(wanted - countedBytes)) {
-            fail(RESOURCE_ERROR.because(MemoryAccount.EXHAUSTED), MethodId.NONE);
-            if (channels != null) channels.abandonWaiting();
-            releaseInput();
-            return;
-        }
-        countedBytes = wanted;
+        if (memory.setUnlessOverdrawn(heldBytes)) return;
+        fail(RESOURCE_ERROR.because(MemoryAccount.EXHAUSTED), MethodId.NONE);
+        if (channels != null) channels.abandonWaiting();
+        releaseInput();
     }
 
     /** A TLS handler may share the buffer. */

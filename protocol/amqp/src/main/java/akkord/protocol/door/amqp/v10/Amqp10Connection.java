@@ -11,6 +11,7 @@ import akkord.protocol.door.amqp.v10.link.EventLoop;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.net.DoorConnection;
+import akkord.protocol.net.KeepAlive;
 import akkord.protocol.services.access.Login;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
@@ -42,12 +43,13 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
     /** Deliveries stop at the socket's high-water mark. A client that leaves this much more unread is not read either. */
     private static final long UNSENT_ANSWER_BYTES_MAX = 256 << 10;
 
+    private static final long HEARTBEAT_GAP_MILLIS_MIN = 200;
+
     private final Amqp10 node;
     private final DoorConnection connection;
     private final Channel channel;
     private final FrameReader input;
     private final Handshake handshake;
-    private final IdleTimeouts idle;
     private final ConnectionMemory memory;
     private final Set<Runnable> writers = new LinkedHashSet<>(2);
     private @Nullable OpenConnection open;
@@ -67,7 +69,6 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
         channel = connection.channel();
         input = new FrameReader(node.settings.frameBytesMax());
         handshake = new Handshake(node, connection, this, this::onLoggedIn);
-        idle = new IdleTimeouts(node.settings.idleTimeout(), connection::isPaused);
         memory = ConnectionMemory.open(node.memory, () -> execute(() -> fail(MemoryAccount.refusal())));
         connection.onStop(() -> execute(this::stop));
     }
@@ -80,7 +81,6 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
         } finally {
             bytes.release();
         }
-        idle.onRead();
         run();
     }
 
@@ -103,9 +103,21 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
         open = new OpenConnection(node, login, String.valueOf(connection.remote()), this, memory, this::write);
         open.opened().thenAccept(clientTimeoutMillis -> {
             connection.loggedIn();
-            idle.start(this, clientTimeoutMillis, () -> write(Codec.buffer(Frame.EMPTY.bytes())));
+            keepAlive(clientTimeoutMillis);
         });
         open.closed().thenRun(this::end);
+    }
+
+    private void keepAlive(long clientTimeoutMillis) {
+        long ownMillis = node.settings.idleTimeout().toMillis();
+        long gapMillis = Math.max(HEARTBEAT_GAP_MILLIS_MIN, Math.min(clientTimeoutMillis, ownMillis) / 2);
+        String silent = "the client has sent no frame for " + ownMillis + " ms (akkord.amqp-1-0.idle-timeout)";
+        KeepAlive.before(this, connection)
+                .send(clientTimeoutMillis > 0 ? gapMillis : 0, () -> {
+                    write(Codec.buffer(Frame.EMPTY.bytes()));
+                    channel.flush();
+                })
+                .expect(ownMillis, connection::isPaused, () -> fail(AmqpException.limit(silent)));
     }
 
     private void write(ProtonBuffer frame) {
@@ -114,7 +126,6 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
         ByteBuf bytes = channel.alloc().ioBuffer(size);
         frame.copyInto(frame.getReadOffset(), bytes.nioBuffer(0, size), 0, size);
         channel.write(bytes.writerIndex(size));
-        idle.onWritten();
     }
 
     private void runSoon() {
@@ -178,7 +189,7 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
         connection.setPaused(this, !needsInput);
         memory.state().release(parkedBytes);
         parkedBytes = needsInput ? 0 : input.bufferedBytes();
-        memory.state().add(parkedBytes);
+        memory.state().addOrRefuse(parkedBytes);
     }
 
     /** Gives each waiting link one turn. A link that has more to write asks again, and then stands behind the others. */
@@ -267,7 +278,6 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
     private void end() {
         if (hasEnded) return;
         hasEnded = true;
-        idle.stop();
         writers.clear();
         connection.close();
         execute(() -> {

@@ -96,7 +96,8 @@ final class OpenConnection implements Connection {
                 .setContainerId(node.containerId)
                 .setMaxFrameSize(node.settings.frameBytesMax())
                 .setChannelMax(node.settings.sessionsMax() - 1)
-                .setIdleTimeout(IdleTimeouts.announcedMillis(node.settings.idleTimeout()));
+                // The specification asks to announce half of the real timeout.
+                .setIdleTimeout(node.settings.idleTimeout().toMillis() / 2);
         endpoint.localCloseHandler(same -> closed.complete(null));
         engine.ingest(Codec.buffer(Handshake.bytes(Handshake.AMQP_HEADER)));
     }

@@ -2,6 +2,7 @@ package akkord.protocol.door.mqtt.connection;
 
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.SteppedAccount;
 import akkord.protocol.memory.core.Pool;
 import org.jspecify.annotations.Nullable;
 
@@ -11,14 +12,10 @@ final class ConnectionMemory {
     /** So much is part of the fixed cost of a connection. */
     private static final long UNCOUNTED_BYTES = 1536;
 
-    private static final long STEP_BYTES = 4 << 10;
-
     private final MemoryBudget budget;
-    private @Nullable MemoryAccount account;
+    private @Nullable SteppedAccount account;
     private @Nullable MemoryAccount largeMessages;
     private long largeMessageBytes;
-    private long countedBytes;
-    private boolean isShort;
 
     ConnectionMemory(MemoryBudget budget) {
         this.budget = budget;
@@ -26,20 +23,13 @@ final class ConnectionMemory {
 
     /** False if the budget is so far overdrawn that the connection must end. */
     boolean set(long bytes) {
-        long needed = Math.max(0, bytes - UNCOUNTED_BYTES + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
-        long more = needed - countedBytes;
-        if (more == 0) return true;
-        if (account == null) account = budget.open(Pool.IN_FLIGHT);
-        isShort = more > 0 && !account.tryReserve(more);
-        if (isShort && !account.addUnlessOverdrawn(more)) return false;
-        if (more < 0) account.release(-more);
-        countedBytes = needed;
-        return true;
+        if (account == null && bytes > UNCOUNTED_BYTES) account = new SteppedAccount(budget.open(Pool.IN_FLIGHT));
+        return account == null || account.setUnlessOverdrawn(bytes - UNCOUNTED_BYTES + SteppedAccount.STEP_BYTES - 1);
     }
 
     /** Whether the last growth did not fit, so that the client should wait for its acknowledgements. */
     boolean isShort() {
-        return isShort;
+        return account != null && account.isShort();
     }
 
     /** A large message keeps the memory in which it was received until it is written, so that further ones wait in their sockets. */

@@ -4,19 +4,15 @@ import akkord.protocol.door.mqtt.cluster.ShareQueues;
 import akkord.protocol.door.mqtt.session.Subscribing.SharedDelivery;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.queue.ConsumeOptions;
-import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.DeliveryBuffer;
 import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.Subscription;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** One connection as a consumer of a shared subscription's queue. It keeps trying while the queue does not exist or is unavailable. */
-final class ShareMember implements DeliveryListener {
+final class ShareMember {
 
     private static final int BACKOFF_FACTOR_MAX = 16;
 
@@ -25,10 +21,7 @@ final class ShareMember implements DeliveryListener {
     private final String filter;
     private final int prefetch;
     private final long retryMillis;
-    private final Queue<SharedDelivery> waiting = new ArrayDeque<>(0);
-
-    /** Completed when the session has taken all of {@link #waiting}. */
-    private CompletableFuture<Void> taken = CompletableFuture.completedFuture(null);
+    private @Nullable DeliveryBuffer waiting;
 
     private @Nullable Subscription subscription;
     private int backoffFactor = 1;
@@ -45,14 +38,17 @@ final class ShareMember implements DeliveryListener {
 
     void join() {
         if (isLeaving) return;
-        queues.consume(ShareQueues.name(filter), ConsumeOptions.prefetch(prefetch), this)
+        DeliveryBuffer buffer = new DeliveryBuffer(loop, loop::wake, reason -> cancelled());
+        waiting = buffer;
+        queues.consume(ShareQueues.name(filter), ConsumeOptions.prefetch(prefetch), buffer)
                 .whenCompleteAsync(
                         (consumer, failure) -> {
                             if (failure != null) joinLater();
-                            else if (isLeaving) consumer.close();
+                            else if (isLeaving || !buffer.equals(waiting)) consumer.closeAndRelease();
                             else {
                                 subscription = consumer;
                                 backoffFactor = 1;
+                                loop.wake();
                             }
                         },
                         loop);
@@ -60,18 +56,19 @@ final class ShareMember implements DeliveryListener {
 
     @Nullable
     SharedDelivery poll() {
-        SharedDelivery next = waiting.poll();
-        if (next != null) unacknowledged++;
-        if (waiting.isEmpty()) taken.complete(null);
-        return next;
+        Subscription from = subscription;
+        if (from == null || waiting == null) return null;
+        QueueDelivery next = waiting.poll();
+        if (next == null) return null;
+        unacknowledged++;
+        long id = next.id();
+        return new SharedDelivery(filter, ShareQueues.message(next.message()), false, () -> acknowledge(from, id));
     }
 
     /** Takes no more messages. Those that were sent stay held until the client acknowledges them or its connection ends. */
     void leave() {
         isLeaving = true;
-        waiting.clear();
-        if (subscription != null) subscription.prefetch(0);
-        taken.complete(null);
+        if (subscription != null && waiting != null) waiting.stop(subscription);
         closeIfDone();
     }
 
@@ -81,33 +78,11 @@ final class ShareMember implements DeliveryListener {
         if (subscription != null) subscription.close();
     }
 
-    @Override
-    public CompletionStage<?> deliver(Subscription from, List<QueueDelivery> deliveries) {
-        CompletableFuture<Void> all = new CompletableFuture<>();
-        loop.execute(() -> {
-            if (isLeaving) {
-                all.complete(null);
-                return;
-            }
-            taken = all;
-            for (QueueDelivery each : deliveries) {
-                long id = each.id();
-                waiting.add(new SharedDelivery(
-                        filter, ShareQueues.message(each.message()), false, () -> acknowledge(from, id)));
-            }
-            loop.wake();
-        });
-        return all;
-    }
-
-    @Override
-    public void cancelled(Throwable reason) {
-        loop.execute(() -> {
-            subscription = null;
-            waiting.clear();
-            taken.complete(null);
-            joinLater();
-        });
+    private void cancelled() {
+        subscription = null;
+        if (waiting != null) waiting.stop(requeued -> {});
+        waiting = null;
+        joinLater();
     }
 
     /** If the acknowledgement is lost, the message is delivered again, which QoS 1 allows. */

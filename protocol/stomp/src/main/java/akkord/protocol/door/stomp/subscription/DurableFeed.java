@@ -15,14 +15,17 @@ import akkord.protocol.door.stomp.destination.Declarations;
 import akkord.protocol.door.stomp.destination.Destination;
 import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.memory.SteppedAccount;
 import akkord.protocol.net.DoorConnection;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.client.Acknowledgement;
 import akkord.protocol.services.client.ShareGroupEvent;
+import akkord.protocol.services.client.SubscriptionGroup;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.FilterTrie;
 import akkord.protocol.share.AckType;
+import akkord.protocol.time.SteadyTime;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -54,10 +57,11 @@ final class DurableFeed implements Feed {
     private final Declarations declarations;
     private final Destination.InTopic destination;
     private final FilterTrie<String> keys = new FilterTrie<>(FilterSyntax.AMQP);
-    private final DurableGroup group;
+    private final SubscriptionGroup group;
+    private final long startMillisMax;
     private final int prefetch;
     private final DoorConnection connection;
-    private final SessionMemory memory;
+    private final SteppedAccount memory;
     private final SharedKillSwitch leave = KillSwitches.shared("durable-subscription");
     private final Queue<ShareGroupEvent.Delivery> waiting = new ArrayDeque<>();
     private final Set<Position> held = new TreeSet<>(IN_LOG_ORDER);
@@ -77,7 +81,7 @@ final class DurableFeed implements Feed {
     private @Nullable Throwable failure;
     private boolean isClosed;
 
-    DurableFeed(SubscriptionContext context, Destination.InTopic destination, DurableGroup group, int prefetch) {
+    DurableFeed(SubscriptionContext context, Destination.InTopic destination, SubscriptionGroup group, int prefetch) {
         this.system = context.system();
         this.declarations = context.declarations();
         this.connection = context.connection();
@@ -85,6 +89,7 @@ final class DurableFeed implements Feed {
         this.destination = destination;
         keys.add(destination.filter(), destination.filter());
         this.group = group;
+        startMillisMax = context.settings().durableTimeout().toMillis();
         this.prefetch = prefetch;
     }
 
@@ -115,7 +120,15 @@ final class DurableFeed implements Feed {
                             return null;
                         },
                         connection.executor());
-        group.awaitStartOffsets(topic, started);
+        long deadlineMillis = SteadyTime.millis() + startMillisMax;
+        String late = "the durable subscription has not started in time (akkord.stomp.durable-timeout); try again";
+        group.awaitStart(() -> started.isDone() ? 0 : topic.getPartitionsCount(), deadlineMillis)
+                .whenComplete((hasStarted, failure) -> {
+                    if (failure == null && hasStarted) started.complete(null);
+                    else
+                        started.completeExceptionally(
+                                failure != null ? failure : new StompException(Status.Code.UNAVAILABLE, late));
+                });
         return started;
     }
 

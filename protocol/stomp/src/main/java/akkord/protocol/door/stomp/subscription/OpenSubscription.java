@@ -7,6 +7,7 @@ import akkord.protocol.door.stomp.frame.FrameEncoder;
 import akkord.protocol.door.stomp.frame.FrameWriter;
 import akkord.protocol.door.stomp.frame.Version;
 import akkord.protocol.queue.Outcome;
+import akkord.protocol.services.client.SubscriptionGroup;
 import akkord.protocol.services.exchange.Transaction;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -55,7 +56,7 @@ final class OpenSubscription {
             AckMode ackMode,
             int prefetch,
             long heapBytes,
-            @Nullable DurableGroup group) {}
+            @Nullable SubscriptionGroup group) {}
 
     OpenSubscription(SubscriptionContext context, Terms terms, Feed feed) {
         this.context = context;

@@ -65,10 +65,8 @@ final class QueueFeed implements Feed {
 
     @Override
     public @Nullable Message poll() {
-        DeliveryBuffer buffer = Objects.requireNonNull(waiting);
-        QueueDelivery next = buffer.peek();
+        QueueDelivery next = Objects.requireNonNull(waiting).poll();
         if (next == null) return null;
-        buffer.remove();
         return new Message(
                 destination.apply(next.message().key()),
                 new Position(0, next.id()),
@@ -100,10 +98,7 @@ final class QueueFeed implements Feed {
         isClosed = true;
         Subscription started = consumer;
         if (started == null) return completedFuture(null);
-        Objects.requireNonNull(waiting).stop(unseen -> {
-            started.prefetch(0);
-            started.settle(unseen, Outcome.RELEASE);
-        });
+        Objects.requireNonNull(waiting).stop(started);
         return started.close();
     }
 }

@@ -3,6 +3,7 @@ package akkord.protocol.door.stomp.subscription;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.door.stomp.destination.Declarations;
 import akkord.protocol.door.stomp.frame.Version;
+import akkord.protocol.memory.SteppedAccount;
 import akkord.protocol.net.DoorConnection;
 import akkord.protocol.services.fanout.SharedReader;
 import java.util.function.Consumer;
@@ -20,6 +21,6 @@ public record SubscriptionContext(
         String session,
         Declarations declarations,
         SharedReader reader,
-        SessionMemory memory,
+        SteppedAccount memory,
         SubscriptionSettings settings,
         Consumer<Throwable> onFailure) {}

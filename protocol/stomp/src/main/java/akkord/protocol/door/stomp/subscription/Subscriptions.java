@@ -9,9 +9,12 @@ import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.frame.Version;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.client.SubscriptionGroup;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
+import akkord.protocol.share.SubscriptionGroups;
+import akkord.protocol.time.SteadyTime;
 import com.google.common.primitives.Longs;
 import io.grpc.Status;
 import io.netty.channel.Channel;
@@ -31,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The subscriptions of one connection. They take turns at its socket. Methods throw {@link StompException}. Event loop only. */
 public final class Subscriptions {
+
+    /** A durable subscription that still has a member after this time is in use by another connection. */
+    private static final long LEAVE_MILLIS_MAX = 3_000;
 
     private static final long SUBSCRIPTION_BYTES = 1 << 10;
 
@@ -91,7 +97,7 @@ public final class Subscriptions {
         }
         if (!isDurable(frame) || frame.flag("auto-delete", false))
             return start(admit(id, text, ackMode, prefetch, null), new TopicFeed(context, topic));
-        DurableGroup group = group(frame, text);
+        SubscriptionGroup group = group(frame, text);
         // Without prefetch-count, the group's default applies.
         return start(
                 admit(id, text, ackMode, prefetch, group),
@@ -102,13 +108,17 @@ public final class Subscriptions {
         return frame.flag("durable", frame.flag("persistent", false));
     }
 
-    private DurableGroup group(Frame frame, String destination) {
+    /** The destination is part of the name, so two subscriptions with one id and different patterns do not share their records. */
+    private SubscriptionGroup group(Frame frame, String destination) {
         String name = frame.header("x-queue-name");
-        return new DurableGroup(context, name == null ? frame.required("id") : name, destination);
+        return new SubscriptionGroup(
+                context.declarations().client(),
+                SubscriptionGroups.PREFIX + (name == null ? frame.required("id") : name) + ":" + destination,
+                context.system().executionContext());
     }
 
     private OpenSubscription.Terms admit(
-            @Nullable String id, String destination, AckMode ackMode, int prefetch, @Nullable DurableGroup group) {
+            @Nullable String id, String destination, AckMode ackMode, int prefetch, @Nullable SubscriptionGroup group) {
         String name = Objects.requireNonNullElse(id, destination);
         if (byName.containsKey(name))
             throw new StompException(
@@ -170,15 +180,15 @@ public final class Subscriptions {
         boolean deletes = isDurable(frame);
         OpenSubscription subscription = replyQueues.containsKey(name) ? null : byName.remove(name);
         if (subscription == null && deletes && frame.header("destination") != null)
-            return group(frame, frame.required("destination")).delete();
+            return group(frame, frame.required("destination")).delete(SteadyTime.millis() + LEAVE_MILLIS_MAX);
         if (subscription == null)
             throw new StompException(Status.Code.NOT_FOUND, "the connection has no subscription " + quoted(name));
-        DurableGroup group = subscription.terms().group();
+        SubscriptionGroup group = subscription.terms().group();
         return subscription
                 .finish()
                 .thenRunAsync(() -> byNumber.remove(subscription.terms().number()), eventLoop)
                 .thenCompose(closed -> deletes && group != null
-                        ? group.delete().thenRun(() -> {})
+                        ? group.delete(SteadyTime.millis() + LEAVE_MILLIS_MAX)
                         : CompletableFuture.completedFuture(null));
     }
 

@@ -30,7 +30,6 @@ public final class Output {
     private int frameBytesMax = FrameType.FRAME_BYTES_MIN;
     private int bufferedReplyBytes;
     private long unsentReplyBytes;
-    private long writes;
     private boolean needsFlush;
 
     /** The channel on which a delivery is partly written, and the frames of that channel that must wait for its end. */
@@ -124,11 +123,6 @@ public final class Output {
         return unsentReplyBytes + (postponed == null ? 0 : postponed.readableBytes()) > UNSENT_REPLY_BYTES_MAX;
     }
 
-    /** Grows with every buffer that goes to the socket. */
-    public long writes() {
-        return writes;
-    }
-
     public void flush() {
         pass();
         if (!needsFlush) return;
@@ -148,7 +142,6 @@ public final class Output {
         buffer = null;
         bufferedReplyBytes = 0;
         unsentReplyBytes += replyBytes;
-        writes++;
         needsFlush = true;
         socket.write(full).addListener(sent -> {
             if (isCongested()) onDrained.run();

@@ -114,9 +114,7 @@ final class QueueConsumer {
     /** Stops the deliveries, and keeps the messages that the client has got. Never fails. */
     CompletionStage<?> cancel() {
         isCancelled = true;
-        CompletionStage<?> stopped = quietly(subscription().prefetch(0));
-        waiting.stop(unseen -> quietly(subscription().settle(unseen, Outcome.RELEASE)));
-        return stopped;
+        return quietly(waiting.stop(subscription()));
     }
 
     /** Whether only {@link #close} is left to do. */

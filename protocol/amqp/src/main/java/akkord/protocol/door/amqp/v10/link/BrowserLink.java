@@ -86,7 +86,7 @@ final class BrowserLink implements OpenLink {
     private void onPage(List<QueueDelivery> read) {
         long bytes =
                 read.stream().mapToLong(each -> each.message().sizeInBytes()).sum();
-        context.memory().state().add(bytes);
+        context.memory().state().addOrRefuse(bytes);
         pageBytes = bytes;
         page.addAll(read);
         nextId = read.get(read.size() - 1).id() + 1;

@@ -1,6 +1,7 @@
 package akkord.protocol.door.amqp.v10.link;
 
 import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.SteppedAccount;
 import akkord.protocol.memory.core.Pool;
 import java.util.List;
 
@@ -11,25 +12,17 @@ import java.util.List;
  * @param receiving messages whose last frame has not arrived
  * @param publishing messages that are being stored
  */
-public record ConnectionMemory(
-        MemoryBudget budget, CountedMemory state, CountedMemory receiving, CountedMemory publishing) {
+public record ConnectionMemory(SteppedAccount state, SteppedAccount receiving, SteppedAccount publishing) {
 
     /** @param onEvicted closes a connection that has stalled in the middle of a message while others wait for memory */
     public static ConnectionMemory open(MemoryBudget budget, Runnable onEvicted) {
         return new ConnectionMemory(
-                budget,
-                new CountedMemory(budget.open(Pool.DOOR_CONNECTIONS)),
-                new CountedMemory(budget.open(Pool.RECEIVING, onEvicted)),
-                new CountedMemory(budget.open(Pool.IN_FLIGHT)));
-    }
-
-    /** Whether the connection may get another message that it must settle. */
-    boolean isWithinShare() {
-        return budget.isWithinShare(Pool.DOOR_CONNECTIONS, state.bytes());
+                new SteppedAccount(budget.open(Pool.DOOR_CONNECTIONS)),
+                new SteppedAccount(budget.open(Pool.RECEIVING, onEvicted)),
+                new SteppedAccount(budget.open(Pool.IN_FLIGHT)));
     }
 
     public void close() {
-        for (CountedMemory each : List.of(state, receiving, publishing))
-            each.account().close();
+        List.of(state, receiving, publishing).forEach(SteppedAccount::close);
     }
 }

@@ -124,7 +124,7 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
         } else if (transfers.credit() == 0 || isOverShare()) giveBack(next.id());
         else {
             ByteString encoded = message.encode();
-            context.memory().state().add(SENT_BYTES);
+            context.memory().state().addOrRefuse(SENT_BYTES);
             refusedInARow = 0;
             sending = new SentMessage(next.id(), transfers.start(encoded));
             sending.delivery.setLinkedResource(sending);
@@ -135,7 +135,7 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
 
     /** A link without unsettled messages always gets one, since only its own settlements make it look again. */
     private boolean isOverShare() {
-        return unsettled > 0 && !context.memory().isWithinShare();
+        return unsettled > 0 && !context.memory().state().isWithinShare();
     }
 
     private boolean writeCurrent() {

@@ -2,6 +2,7 @@ package akkord.protocol.door.amqp.v10.link;
 
 import akkord.protocol.door.amqp.v10.codec.AmqpException;
 import akkord.protocol.door.amqp.v10.codec.Codec;
+import akkord.protocol.memory.SteppedAccount;
 import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +30,7 @@ final class IncomingTransfers {
     private final LinkContext context;
     private final Receiver receiver;
     private final BiConsumer<IncomingDelivery, ByteString> onMessage;
-    private final CountedMemory memory;
+    private final SteppedAccount memory;
     private ByteString received = ByteString.EMPTY;
     private long countedBytes;
     private int unsettled;
@@ -98,7 +99,7 @@ final class IncomingTransfers {
     }
 
     private void awaitRest(int bytes) {
-        memory.add(bytes + FRAME_BYTES);
+        memory.addOrRefuse(bytes + FRAME_BYTES);
         countedBytes += bytes + FRAME_BYTES;
         memory.account().clientTransferred(bytes);
         memory.account().awaitClient();

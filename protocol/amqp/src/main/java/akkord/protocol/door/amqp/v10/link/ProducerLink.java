@@ -127,7 +127,7 @@ final class ProducerLink implements OpenLink {
         long bytes = MESSAGE_BYTES
                 + COPIES * message.sizeInBytes()
                 + HEADER_BYTES * message.headers().size();
-        context.memory().publishing().add(bytes);
+        context.memory().publishing().addOrRefuse(bytes);
         return bytes;
     }
 
