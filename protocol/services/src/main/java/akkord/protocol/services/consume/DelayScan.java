@@ -2,16 +2,17 @@ package akkord.protocol.services.consume;
 
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.SkippedBatches;
-import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.queue.MessageTerms;
+import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.share.DelayedRecords;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,10 +31,7 @@ public record DelayScan(MetadataCache metadata, Fetch fetch) implements DelayedR
         FetchRequest request = FetchRequest.newBuilder()
                 .setUncommitted(true)
                 .setSkip(SkippedBatches.SKIPPED_BATCHES_UNDECODABLE)
-                .addPartitions(PartitionFetch.newBuilder()
-                        .setTopic(topic)
-                        .setPartition(partition.partition())
-                        .setStart(Start.newBuilder().setOffset(from)))
+                .addPartitions(TopicCalls.from(new TopicPartition(topic, partition.partition()), TopicCalls.at(from)))
                 .build();
         return fetch.fetch(request)
                 .thenApply(response ->
@@ -44,10 +42,7 @@ public record DelayScan(MetadataCache metadata, Fetch fetch) implements DelayedR
         List<Delay> delays = new ArrayList<>();
         int count = Math.min(recordsMax, read.getRecordsCount());
         for (FetchedRecord record : read.getRecordsList().subList(0, count)) {
-            List<RecordHeader> headers = record.getHeadersList().stream()
-                    .map(header ->
-                            new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null))
-                    .toList();
+            List<RecordHeader> headers = RecordProtos.headers(record.getHeadersList());
             long dueMillis = MessageTerms.dueMillis(headers, record.getTimestampMs());
             if (dueMillis > 0) delays.add(new Delay(new Span(record.getOffset(), 1), dueMillis));
         }

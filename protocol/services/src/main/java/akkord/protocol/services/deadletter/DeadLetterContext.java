@@ -3,15 +3,13 @@ package akkord.protocol.services.deadletter;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.grpc.v1.Fetch;
-import akkord.protocol.grpc.v1.ProduceRequest;
-import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.services.client.OwnWrites;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -29,7 +27,7 @@ public record DeadLetterContext(
         Supplier<BrokerSettings> node,
         GroupConfigs groups,
         Fetch fetch,
-        Function<ProduceRequest, CompletionStage<ProduceResponse>> produce,
+        OwnWrites produce,
         BiFunction<String, Map<String, String>, CompletionStage<TopicImage>> create,
         ToIntFunction<TopicImage> messageBytesMax,
         Executor threads,

@@ -1,12 +1,10 @@
 package akkord.protocol.services.deadletter;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.grpc.v1.Acks;
-import akkord.protocol.grpc.v1.NewRecord;
-import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.DeadLetters;
@@ -80,19 +78,12 @@ public final class DeadLetterCopy implements DeadLetters {
             OriginalRecords.Found found) {
         int bytesMax = Math.min(
                 context.messageBytesMax().applyAsInt(topic), context.settings().recordBytesMax());
-        List<NewRecord> records = new LetterRecords(source, key.group(), bytesMax).of(letters, found);
-        ProduceRequest request = ProduceRequest.newBuilder()
-                .setTopic(topic.name())
-                .setPartition(source.partition() % topic.partitions().size())
-                .setAcks(Acks.ACKS_ALL)
-                .addAllRecords(records)
-                .build();
-        return context.produce().apply(request).thenApply(response -> {
-            if (response.hasError())
-                throw new RefusedException(
-                        ErrorCode.UNKNOWN_SERVER_ERROR, response.getError().getMessage());
-            return new Copied(records.size(), null);
-        });
+        List<LogRecord> records = new LetterRecords(source, key.group(), bytesMax).of(letters, found);
+        TopicPartition to = new TopicPartition(
+                topic.name(), source.partition() % topic.partitions().size());
+        return context.produce()
+                .append(to, records)
+                .thenApplyAsync(offset -> new Copied(records.size(), null), context.threads());
     }
 
     private static Refusal refusal(Throwable failure) {

@@ -1,19 +1,18 @@
 package akkord.protocol.services.deadletter;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
-import akkord.protocol.grpc.v1.FetchedRecord;
-import akkord.protocol.grpc.v1.Latest;
-import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.SkippedBatches;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.share.DeadLetter;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,14 +28,11 @@ final class OriginalRecords {
     /** Letters so many offsets apart are likely to lie in one batch. */
     private static final int NEAR = 1_000;
 
-    private static final Start LATEST =
-            Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
-
     private final Fetch fetch;
     private final TopicPartition source;
     private final List<DeadLetter> letters;
     private final int bytesMax;
-    private final Map<Long, FetchedRecord> records = new HashMap<>();
+    private final Map<Long, LogRecord> records = new HashMap<>();
     private int at;
     private long offset;
     private long logStart;
@@ -45,7 +41,7 @@ final class OriginalRecords {
     private long bytes;
 
     /** @param count so many offsets, from the first on, were looked at @param records by their offset */
-    record Found(long count, Map<Long, FetchedRecord> records) {
+    record Found(long count, Map<Long, LogRecord> records) {
 
         static Found none(List<DeadLetter> letters) {
             return new Found(letters.stream().mapToLong(DeadLetter::count).sum(), Map.of());
@@ -63,7 +59,7 @@ final class OriginalRecords {
     /** Fails when the partition cannot be read now. @param bytesMax ends behind the record that reaches it */
     static CompletionStage<Found> read(Fetch fetch, TopicPartition source, List<DeadLetter> letters, int bytesMax) {
         OriginalRecords originals = new OriginalRecords(fetch, source, letters, bytesMax);
-        return originals.ask(LATEST, 1).thenCompose(end -> {
+        return originals.ask(TopicCalls.LATEST, 1).thenCompose(end -> {
             originals.logStart = end.getLogStartOffset();
             originals.logEnd = end.getHighWatermark();
             return originals.readOn();
@@ -79,11 +75,10 @@ final class OriginalRecords {
             } else if (offset < logStart) goTo(Math.min(letter.last() + 1, logStart));
             else if (offset >= logEnd) goTo(letter.last() + 1);
             else
-                return ask(Start.newBuilder().setOffset(offset).build(), bytesAsked(letter))
-                        .thenCompose(read -> {
-                            take(read);
-                            return readOn();
-                        });
+                return ask(TopicCalls.at(offset), bytesAsked(letter)).thenCompose(read -> {
+                    take(read);
+                    return readOn();
+                });
         }
         return CompletableFuture.completedFuture(new Found(count, records));
     }
@@ -112,7 +107,7 @@ final class OriginalRecords {
             DeadLetter letter = letters.get(at);
             long until = Math.min(letter.last() + 1, end);
             for (; i < read.getRecordsCount() && read.getRecords(i).getOffset() < until; i++)
-                if (read.getRecords(i).getOffset() >= offset) keep(read.getRecords(i));
+                if (read.getRecords(i).getOffset() >= offset) keep(RecordProtos.record(read.getRecords(i)));
             goTo(until);
             if (offset <= letter.last() || !isFurther(at + 1, end)) return;
             offset = letters.get(++at).first();
@@ -120,13 +115,9 @@ final class OriginalRecords {
     }
 
     /** Stores a copy, because a locally read record would keep its whole decompressed batch in memory. */
-    private void keep(FetchedRecord record) {
-        try {
-            records.put(record.getOffset(), FetchedRecord.parseFrom(record.toByteArray()));
-            bytes += record.getSerializedSize();
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+    private void keep(LogRecord record) {
+        records.put(record.offset(), record.detached());
+        bytes += record.storedBytes();
     }
 
     private void goTo(long next) {
@@ -142,10 +133,7 @@ final class OriginalRecords {
                 // The record was delivered, so read it whatever its transaction's outcome.
                 .setUncommitted(true)
                 .setSkip(SkippedBatches.SKIPPED_BATCHES_UNDECODABLE)
-                .addPartitions(PartitionFetch.newBuilder()
-                        .setTopic(source.topic())
-                        .setPartition(source.partition())
-                        .setStart(start))
+                .addPartitions(TopicCalls.from(source, start))
                 .build();
         return fetch.fetch(request).thenApply(this::only);
     }

@@ -10,7 +10,7 @@ import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
-import akkord.protocol.services.common.RecordProtos;
+import akkord.protocol.services.common.RecordPage;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
 import akkord.protocol.services.fanout.core.Inbox;
@@ -119,24 +119,16 @@ public final class FanOut implements AutoCloseable {
     public CompletionStage<@Nullable LogRecord> read(TopicIdPartition partition, long offset) {
         String topic = context.metadata().image().topicNames().get(partition.topic());
         if (topic == null) return CompletableFuture.completedFuture(null);
-        PartitionFetch wanted =
-                TopicCalls.from(new TopicPartition(topic, partition.partition()), TopicCalls.at(offset));
-        return context.topics()
-                .fetch(FetchRequest.newBuilder().setMaxBytes(1).addPartitions(wanted))
-                .handle((answers, failure) -> {
-                    PartitionRecords answer = failure != null || answers.isEmpty()
-                            ? PartitionRecords.getDefaultInstance()
-                            : answers.get(0);
-                    if (failure != null || answer.hasError()) {
-                        CallFailure why = failure != null ? CallFailure.of(failure) : CallFailure.of(answer.getError());
-                        if (why.code() == Status.Code.OUT_OF_RANGE) return null;
-                        throw why;
-                    }
-                    if (answer.getNextOffset() <= offset) throw Status.UNAVAILABLE.asRuntimeException();
-                    return answer.getRecordsCount() > 0 && answer.getRecords(0).getOffset() == offset
-                            ? RecordProtos.record(answer.getRecords(0))
-                            : null;
-                });
+        TopicPartition named = new TopicPartition(topic, partition.partition());
+        return fetch(1, named, offset).handle((page, failure) -> {
+            if (failure == null)
+                return page.records().stream()
+                        .filter(record -> record.offset() == offset)
+                        .findFirst()
+                        .orElse(null);
+            if (CallFailure.of(failure).code() == Status.Code.OUT_OF_RANGE) return null;
+            throw CallFailure.of(failure);
+        });
     }
 
     /** Lets returning subscribers skip the parts of the log that cannot match. Call it before {@link #setTopics}. */
@@ -193,21 +185,24 @@ public final class FanOut implements AutoCloseable {
     private void scan(Scan scan) {
         TopicPartition partition =
                 new TopicPartition(scan.topic(), scan.partition().partition());
-        context.topics()
-                .fetch(FetchRequest.newBuilder()
-                        .setMaxBytes(context.settings().fetchBytes())
-                        .addPartitions(TopicCalls.from(partition, TopicCalls.at(scan.from()))))
-                .whenComplete((answers, failure) -> {
-                    if (failure != null) refused(scan, partition, CallFailure.of(failure));
-                    else if (answers.isEmpty()) retry(scan);
-                    else scanned(scan, partition, answers.get(0));
-                });
+        fetch(context.settings().fetchBytes(), partition, scan.from()).whenComplete((page, failure) -> {
+            if (failure != null) refused(scan, partition, CallFailure.of(failure));
+            else endScan(rules -> rules.scanned(scan, page.records(), page.nextOffset()));
+        });
     }
 
-    private void scanned(Scan scan, TopicPartition partition, PartitionRecords answer) {
-        if (answer.hasError()) refused(scan, partition, CallFailure.of(answer.getError()));
-        else if (answer.getNextOffset() <= scan.from()) retry(scan);
-        else endScan(rules -> rules.scanned(scan, RecordProtos.records(answer), answer.getNextOffset()));
+    /** Fails unless the read gets past the offset. */
+    private CompletionStage<RecordPage> fetch(int bytesMax, TopicPartition partition, long offset) {
+        PartitionFetch wanted = TopicCalls.from(partition, TopicCalls.at(offset));
+        return context.topics()
+                .fetch(FetchRequest.newBuilder().setMaxBytes(bytesMax).addPartitions(wanted))
+                .thenApply(answers -> {
+                    PartitionRecords answer =
+                            answers.isEmpty() ? PartitionRecords.getDefaultInstance() : answers.get(0);
+                    if (answer.hasError()) throw CallFailure.of(answer.getError());
+                    if (answer.getNextOffset() <= offset) throw Status.UNAVAILABLE.asRuntimeException();
+                    return RecordPage.of(answer, offset);
+                });
     }
 
     private void refused(Scan scan, TopicPartition partition, CallFailure why) {

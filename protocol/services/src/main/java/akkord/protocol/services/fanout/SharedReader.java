@@ -1,6 +1,5 @@
 package akkord.protocol.services.fanout;
 
-import akkord.protocol.services.fanout.core.FollowerCore;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.grpc.v1.Fetch;
@@ -14,6 +13,7 @@ import akkord.protocol.services.access.Login;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.FilterSyntax;
+import akkord.protocol.services.fanout.core.FollowerCore;
 import akkord.protocol.services.fanout.core.HeldBytes;
 import akkord.protocol.services.fanout.core.Inbox;
 import akkord.protocol.services.fanout.core.Ordering;

@@ -18,10 +18,10 @@ import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.client.TopicCalls.Bounds;
 import akkord.protocol.services.common.RecordPage;
 import akkord.protocol.services.fanout.core.FollowerCore;
+import akkord.protocol.services.fanout.core.FollowerCore.Start;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
-import akkord.protocol.services.fanout.core.FollowerCore.Start;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,8 +49,6 @@ public final class TopicFollower implements AutoCloseable {
 
         default void deleted(TopicId topic) {}
     }
-
-    
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
 
@@ -138,7 +136,8 @@ public final class TopicFollower implements AutoCloseable {
             core.follow(
                     topic.id(),
                     IntStream.range(0, topic.partitions().size())
-                            .filter(isFollowed).mapToObj(number -> new TopicPartition(name, number))
+                            .filter(isFollowed)
+                            .mapToObj(number -> new TopicPartition(name, number))
                             .toList());
     }
 

@@ -211,7 +211,7 @@ public final class CoreServices implements ServiceModule {
                 context::broker,
                 groups(),
                 fetch,
-                produce::produce,
+                produce,
                 creation::orExisting,
                 topic -> configs.of(topic).maxMessageBytes(),
                 system.executionContext(),

@@ -9,6 +9,7 @@ import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.queue.keeper.KeeperChores;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.queue.keeper.Offer;
+import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.queue.DeadLetter;
 import akkord.protocol.services.queue.QueueDelivery;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ record Chores(
         for (var letter : failures.entrySet()) {
             Throwable failure = letter.getValue().join();
             if (failure == null) Span.append(copied, letter.getKey());
-            else if (!hasOneDestination || QueueWriter.isCausedByMessage(failure))
+            else if (!hasOneDestination || CallFailure.of(failure).refusesRecord())
                 Span.append(refused, letter.getKey());
             if (firstFailure == null) firstFailure = failure;
         }

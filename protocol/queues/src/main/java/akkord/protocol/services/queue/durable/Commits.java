@@ -102,7 +102,8 @@ final class Commits {
 
     private static boolean isDefinite(Throwable failure) {
         ErrorCode code = GrpcStatuses.refusal(failure).code();
-        return QueueWriter.isCausedByMessage(failure)
+        return code == ErrorCode.INVALID_RECORD
+                || code == ErrorCode.MESSAGE_TOO_LARGE
                 || code == ErrorCode.POLICY_VIOLATION
                 || code == ErrorCode.INVALID_RECORD_STATE;
     }

@@ -16,7 +16,6 @@ import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.Appender.Write;
 import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.services.queue.QueueMessage;
-import akkord.protocol.time.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -86,13 +85,6 @@ final class QueueWriter {
         own.close();
         MemoryAccount borrowed = context.memory().open(Pool.QUEUE_MESSAGES);
         return borrowed.addUnlessOverdrawn(bytes) ? borrowed : null;
-    }
-
-    /** Whether the topic has refused a write for the size or content of a message. It has then stored nothing. */
-    static boolean isCausedByMessage(Throwable failure) {
-        return Stages.cause(failure) instanceof RefusedException refused
-                && (refused.refusal().code() == ErrorCode.INVALID_RECORD
-                        || refused.refusal().code() == ErrorCode.MESSAGE_TOO_LARGE);
     }
 
     /** Fails unless the queue accepts all of the messages now. */

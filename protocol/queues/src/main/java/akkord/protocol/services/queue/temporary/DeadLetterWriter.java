@@ -2,13 +2,13 @@ package akkord.protocol.services.queue.temporary;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.DeathReason;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeadLetter;
@@ -93,11 +93,6 @@ final class DeadLetterWriter {
 
     void tick() {
         List.copyOf(lanes.values()).forEach(Lane::advance);
-    }
-
-    private static boolean isCausedByMessage(Throwable failure) {
-        ErrorCode code = GrpcStatuses.refusal(failure).code();
-        return code == ErrorCode.INVALID_RECORD || code == ErrorCode.MESSAGE_TOO_LARGE;
     }
 
     boolean isIdle() {
@@ -187,7 +182,8 @@ final class DeadLetterWriter {
                 size--;
                 return;
             }
-            boolean concernsAll = target.onlyQueue != null && !isCausedByMessage(failure);
+            boolean concernsAll =
+                    target.onlyQueue != null && !CallFailure.of(failure).refusesRecord();
             letters.settle(target, List.of(letter), concernsAll ? Outcome.RELEASE : Outcome.REQUEUE, now);
             if (concernsAll) pausedUntilMillis = now + RETRY_MILLIS;
             if (now < warnFromMillis) return;

@@ -42,14 +42,14 @@ public final class FollowerCore<S> {
     }
 
     /** Where the partitions begin that exist at the start. Later ones are read from their beginning. */
-public enum Start {
-BEGINNING,
-/** A sync does not wait for a partition that has lost its leader. */
-END,
-END_WITH_EXACT_SYNC
-}
+    public enum Start {
+        BEGINNING,
+        /** A sync does not wait for a partition that has lost its leader. */
+        END,
+        END_WITH_EXACT_SYNC
+    }
 
-private record Barrier<S>(Map<TopicPartition, Long> ends, S sync) {}
+    private record Barrier<S>(Map<TopicPartition, Long> ends, S sync) {}
 
     private final Effects effects;
     private final Start start;
@@ -65,7 +65,6 @@ private record Barrier<S>(Map<TopicPartition, Long> ends, S sync) {}
     private boolean isLocating;
     private boolean isRetryDue;
 
-    
     public FollowerCore(Start start, Effects effects) {
         this.start = start;
         this.effects = effects;

@@ -109,8 +109,8 @@ class FollowerSimulationTest {
         void synced(Sync sync) {
             openSyncs--;
             if (sync.topic.equals(topic))
-                sync.committed.forEach((partition, log) ->
-                        assertThat(seen.get(partition)).isGreaterThanOrEqualTo(start == FollowerCore.Start.END ? 0 : log.end()));
+                sync.committed.forEach((partition, log) -> assertThat(seen.get(partition))
+                        .isGreaterThanOrEqualTo(start == FollowerCore.Start.END ? 0 : log.end()));
         }
 
         Map<TopicPartition, Bounds> bounds(Predicate<TopicPartition> isAsked) {
