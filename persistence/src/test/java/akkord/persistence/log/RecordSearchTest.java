@@ -1,5 +1,6 @@
 package akkord.persistence.log;
 
+import akkord.protocol.codec.LogRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.persistence.log.file.DiskRate;
@@ -8,7 +9,6 @@ import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.search.Conditions;
-import akkord.protocol.search.Hit;
 import akkord.protocol.search.PartitionSearch;
 import akkord.protocol.search.SearchStep;
 import com.google.protobuf.ByteString;
@@ -49,7 +49,7 @@ class RecordSearchTest {
     private final int[] sequences = new int[PRODUCERS];
 
     /** @param producer whose transaction it was written in; -1: in none */
-    private record Written(Hit record, long producer) {}
+    private record Written(LogRecord record, long producer) {}
 
     private record Marker(long producer, boolean commits) {}
 
@@ -169,7 +169,7 @@ class RecordSearchTest {
             ByteString value = random.nextInt(10) == 0 ? null : text();
             List<RecordHeader> headers = headers();
             builder.add(timestamp, key, value, headers);
-            records.put(base + i, new Written(new Hit(base + i, timestamp, key, value, headers), producer));
+            records.put(base + i, new Written(new LogRecord(base + i, timestamp, key, value, headers), producer));
         }
         ByteBuffer batch = builder.build();
         // as compaction leaves them: without the last ones, or without any
@@ -223,7 +223,7 @@ class RecordSearchTest {
             return new Conditions(key, prefix, headers, texts, since, until, Set.of());
         }
 
-        boolean isFit(Hit record) {
+        boolean isFit(LogRecord record) {
             String itsKey = record.key() == null ? "\0" : record.key().toStringUtf8();
             String value = record.value() == null ? "\0" : record.value().toStringUtf8();
             return (key == null || key.toStringUtf8().equals(itsKey))
@@ -244,10 +244,10 @@ class RecordSearchTest {
         return bytes == null ? "" : bytes.toString(java.nio.charset.StandardCharsets.ISO_8859_1);
     }
 
-    private static List<Long> without(List<Hit> some, List<Hit> others) {
+    private static List<Long> without(List<LogRecord> some, List<LogRecord> others) {
         return some.stream()
                 .filter(hit -> !others.contains(hit))
-                .map(Hit::offset)
+                .map(LogRecord::offset)
                 .toList();
     }
 
@@ -261,14 +261,14 @@ class RecordSearchTest {
         }
         boolean isNewestFirst = random.nextBoolean();
         Asked asked = new Asked();
-        List<Hit> expected = new ArrayList<>();
+        List<LogRecord> expected = new ArrayList<>();
         for (Written written : records.subMap(from, below).values())
             if (asked.isFit(written.record()) && isCommitted(written)) expected.add(written.record());
         if (isNewestFirst) Collections.reverse(expected);
 
         PartitionSearch search =
                 new PartitionSearch(asked.conditions(), isNewestFirst, from, below, 1 + random.nextInt(3_000), 1 << 20);
-        List<Hit> found = new ArrayList<>();
+        List<LogRecord> found = new ArrayList<>();
         for (int steps = 0; !search.isOver(); steps++) {
             assertThat(steps).as("%s gets on", what).isLessThan(10_000);
             SearchStep step = new SearchStep(1 + random.nextInt(2_000), 1 + random.nextInt(10));

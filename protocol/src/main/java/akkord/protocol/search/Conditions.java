@@ -1,5 +1,6 @@
 package akkord.protocol.search;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
@@ -95,7 +96,7 @@ public final class Conditions {
 
     /** The current record of {@code batch} if it matches; otherwise null. */
     @Nullable
-    Hit find(BatchReader batch) throws DamagedBatchException, BatchTooLargeException {
+    LogRecord find(BatchReader batch) throws DamagedBatchException, BatchTooLargeException {
         long timestamp = batch.timestampMillis();
         if (timestamp < sinceMillis || timestamp >= untilMillis) return null;
         ByteString itsKey = batch.key();
@@ -106,7 +107,7 @@ public final class Conditions {
         List<RecordHeader> all = batch.headers();
         for (RecordHeader wanted : headers) if (!isIn(all, wanted)) return null;
         if (!hasTexts && decoded != null && !areTextsInDecoded(decoded, itsKey, value, all)) return null;
-        return Hit.copyOf(batch.offset(), timestamp, itsKey, value, all);
+        return new LogRecord(batch.offset(), timestamp, itsKey, value, all).detached();
     }
 
     private boolean isKeyFit(@Nullable ByteString its) {

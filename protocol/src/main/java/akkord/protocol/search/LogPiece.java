@@ -1,5 +1,6 @@
 package akkord.protocol.search;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.BatchFault;
 import akkord.protocol.batch.RecordBatch;
@@ -80,7 +81,7 @@ final class LogPiece {
      * Passes a batch's hits to {@code taker}, in order, until it returns false. Returns false if the batch was written
      * malformed or is too large to decompress.
      */
-    boolean search(int batch, Conditions conditions, int decompressedBytesMax, Predicate<Hit> taker)
+    boolean search(int batch, Conditions conditions, int decompressedBytesMax, Predicate<LogRecord> taker)
             throws IOException {
         int at = batches.get(batch);
         if (!conditions.mayHoldIn(RecordBatch.maxTimestamp(bytes, at))) return true;
@@ -94,7 +95,7 @@ final class LogPiece {
                 permit);
         try (permit) {
             while (records.next()) {
-                Hit found = conditions.find(records);
+                LogRecord found = conditions.find(records);
                 if (found != null && !taker.test(found)) return true;
             }
             return true;

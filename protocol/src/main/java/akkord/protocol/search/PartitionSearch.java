@@ -1,5 +1,6 @@
 package akkord.protocol.search;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.partition.LogPart;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.OffsetOutOfRangeException;
@@ -144,7 +145,7 @@ public final class PartitionSearch {
      * more.
      */
     private boolean addBackwards(LogPiece piece, int batch, SearchStep step) throws IOException {
-        Deque<Hit> last = new ArrayDeque<>();
+        Deque<LogRecord> last = new ArrayDeque<>();
         SearchStep.Room room = step.room();
         boolean isReadable = piece.search(batch, conditions, decompressedBytesMax, record -> {
             if (record.offset() < from) return true;
@@ -156,7 +157,7 @@ public final class PartitionSearch {
         });
         if (!isReadable) step.unreadable();
         while (!last.isEmpty()) {
-            Hit record = last.removeLast();
+            LogRecord record = last.removeLast();
             below = record.offset();
             step.add(record);
         }

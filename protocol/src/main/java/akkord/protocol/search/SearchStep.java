@@ -1,5 +1,6 @@
 package akkord.protocol.search;
 
+import akkord.protocol.codec.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,7 +9,7 @@ public final class SearchStep {
 
     private final int bytesMax;
     private final long hitsMax;
-    private final List<Hit> hits = new ArrayList<>();
+    private final List<LogRecord> hits = new ArrayList<>();
     private long bytes;
     private long bytesRead;
     private long bytesSkipped;
@@ -22,7 +23,7 @@ public final class SearchStep {
     }
 
     /** In the order of the search. */
-    public List<Hit> hits() {
+    public List<LogRecord> hits() {
         return hits;
     }
 
@@ -45,9 +46,14 @@ public final class SearchStep {
         return hasLeftSome || bytes >= bytesMax || hits.size() >= hitsMax;
     }
 
-    void add(Hit hit) {
+    /** The approximate size of a hit in a response. */
+private static long sizeInBytes(LogRecord hit) {
+return hit.contentBytes() + 64L * (1 + hit.headers().size());
+}
+
+void add(LogRecord hit) {
         hits.add(hit);
-        bytes += hit.sizeInBytes();
+        bytes += sizeInBytes(hit);
     }
 
     void read(long more) {
@@ -77,14 +83,14 @@ public final class SearchStep {
             this.hits = hits;
         }
 
-        void take(Hit hit) {
-            bytes -= hit.sizeInBytes();
+        void take(LogRecord hit) {
+            bytes -= sizeInBytes(hit);
             hits--;
         }
 
         /** Defers the hit to the next response. */
-        void leave(Hit hit) {
-            bytes += hit.sizeInBytes();
+        void leave(LogRecord hit) {
+            bytes += sizeInBytes(hit);
             hits++;
             hasLeftSome = true;
         }

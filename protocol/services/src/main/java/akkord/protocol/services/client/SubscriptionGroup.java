@@ -1,5 +1,7 @@
 package akkord.protocol.services.client;
 
+import akkord.protocol.time.Stages;
+import java.time.Duration;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -17,44 +19,29 @@ import java.util.function.IntSupplier;
 /** The share group that stores the position of a durable subscription or of a bound topic. Any thread. */
 public record SubscriptionGroup(Client client, String name, Executor executor) {
 
-    private static final long POLL_MILLIS = 25;
+    private static final Duration PAUSE = Duration.ofMillis(25);
 
     /**
      * Waits until the group has an offset in each partition. A new group gets them when its first member reads, and a record that is
      * written before that would be skipped.
      *
      * @param partitions their present number, or 0 to end the wait
-     * @param deadlineMillis by {@link SteadyTime}
-     * @return false at the deadline
+     * @return false if the time is over first
      */
-    public CompletionStage<Boolean> awaitStart(IntSupplier partitions, long deadlineMillis) {
-        return completedFuture(DescribeGroupRequest.newBuilder().setName(name).build())
-                .thenCompose(client.service(Groups.class)::describe)
-                .thenApply(group -> group.getOffsetsCount())
-                .exceptionallyCompose(
-                        failure -> CallFailure.of(failure).isRecoverable() ? completedFuture(0) : failedFuture(failure))
-                .thenCompose(offsets -> {
-                    boolean hasStarted = offsets >= partitions.getAsInt();
-                    if (hasStarted || SteadyTime.millis() > deadlineMillis) return completedFuture(hasStarted);
-                    return completedFuture(partitions)
-                            .thenComposeAsync(same -> awaitStart(same, deadlineMillis), afterPause());
-                });
-    }
+    public CompletionStage<Boolean> awaitStart(IntSupplier partitions, Duration atMost) {
+return Stages.retry(() -> offsetCount().thenApply(count -> count >= partitions.getAsInt()), (hasStarted, failure) -> failure == null && !hasStarted, PAUSE, atMost, executor);
+}
 
-    /** Deletes the group. It retries until the deadline, because a member leaves a moment after its stream has ended. */
-    public CompletionStage<Void> delete(long deadlineMillis) {
-        return completedFuture(DeleteGroupRequest.newBuilder().setName(name).build())
-                .thenCompose(client.service(Groups.class)::delete)
-                .thenRun(() -> {})
-                .exceptionallyCompose(failure -> {
-                    CallFailure why = CallFailure.of(failure);
-                    if (!(why.is(ErrorCode.NON_EMPTY_GROUP) || why.isRetriable())
-                            || SteadyTime.millis() > deadlineMillis) return failedFuture(failure);
-                    return completedFuture(deadlineMillis).thenComposeAsync(this::delete, afterPause());
-                });
-    }
+/** Deletes the group. It retries, because a member leaves a moment after its stream has ended. */
+public CompletionStage<?> delete(Duration atMost) {
+DeleteGroupRequest request = DeleteGroupRequest.newBuilder().setName(name).build();
+return Stages.retry(() -> completedFuture(request).thenCompose(client.service(Groups.class)::delete), (deleted, failure) -> failure != null && (CallFailure.of(failure).is(ErrorCode.NON_EMPTY_GROUP) || CallFailure.of(failure).isRetriable()), PAUSE, atMost, executor);
+}
 
-    private Executor afterPause() {
-        return CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, executor);
-    }
+private CompletionStage<Integer> offsetCount() {
+return completedFuture(DescribeGroupRequest.newBuilder().setName(name).build())
+.thenCompose(client.service(Groups.class)::describe)
+.thenApply(group -> group.getOffsetsCount())
+.exceptionallyCompose(failure -> CallFailure.of(failure).isRecoverable() ? completedFuture(0) : failedFuture(failure));
+}
 }

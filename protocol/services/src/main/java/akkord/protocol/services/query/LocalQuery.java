@@ -1,5 +1,6 @@
 package akkord.protocol.services.query;
 
+import akkord.protocol.codec.LogRecord;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
@@ -18,7 +19,6 @@ import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogReader.TimestampedOffset;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.search.Conditions;
-import akkord.protocol.search.Hit;
 import akkord.protocol.search.PartitionSearch;
 import akkord.protocol.search.SearchStep;
 import akkord.protocol.services.payload.SearchDecoder;
@@ -175,7 +175,7 @@ final class LocalQuery {
 
     private QueryResponse answer(LogReader log, PartitionSearch now, SearchStep step) throws IOException {
         QueryResponse.Builder answer = QueryResponse.newBuilder();
-        for (Hit hit : step.hits())
+        for (LogRecord hit : step.hits())
             answer.addRecords(FoundRecord.newBuilder()
                     .setTopic(partition.topic())
                     .setPartition(partition.partition())
@@ -197,7 +197,7 @@ final class LocalQuery {
         return answer.addProgress(progress).build();
     }
 
-    private static FetchedRecord record(Hit hit) {
+    private static FetchedRecord record(LogRecord hit) {
         FetchedRecord.Builder record =
                 FetchedRecord.newBuilder().setOffset(hit.offset()).setTimestampMs(hit.timestampMillis());
         if (hit.key() != null) record.setKey(hit.key());

@@ -1,5 +1,7 @@
 package akkord.protocol.services.exchange.routing;
 
+import java.util.function.IntSupplier;
+import akkord.protocol.services.client.SubscriptionGroup;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.domain.ErrorCode;
@@ -21,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 /** Runs a {@link TopicForwarder} for each binding from a topic, while this node is the one that forwards. Any thread. */
 final class TopicForwarders {
 
-    private static final Duration POLL_PAUSE = Duration.ofMillis(50);
+    
 
     private final NodeExchanges broker;
     private final Map<Link, TopicForwarder> running = new HashMap<>();
@@ -36,7 +38,7 @@ final class TopicForwarders {
         for (Link link : List.copyOf(running.keySet()))
             if (!links.contains(link)) {
                 Objects.requireNonNull(running.remove(link)).stop();
-                deleteGroup(link, deadlineNanos());
+                group(link).delete(broker.settings.requestTimeout());
             }
         for (Link link : links)
             if (forwards && !running.containsKey(link))
@@ -51,50 +53,18 @@ final class TopicForwarders {
 
     /** Completes when the binding's group has an offset in each partition. Records that are written before that are skipped. */
     CompletionStage<Void> awaitStart(Link link) {
-        return awaitStart(link, deadlineNanos());
-    }
-
-    private CompletionStage<Void> awaitStart(Link link, long deadlineNanos) {
-        int partitions = broker.context
+        IntSupplier partitions = () -> broker.context
                 .metadata()
                 .image()
                 .topic(link.binding().source().name())
                 .map(topic -> topic.partitions().size())
                 .orElse(0);
-        return completedFuture(DescribeGroupRequest.newBuilder()
-                        .setName(TopicForwarder.group(link))
-                        .build())
-                .thenCompose(groups()::describe)
-                .handle((group, failure) -> (failure == null ? group.getOffsetsCount() : 0) >= partitions)
-                .thenCompose(hasStarted -> {
-                    if (hasStarted) return completedFuture(null);
-                    if (System.nanoTime() - deadlineNanos > 0)
-                        throw new RefusedException(
-                                ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                                "the binding exists, but its topic is not being read yet; bind it again to wait for that");
-                    return broker.context.after(POLL_PAUSE).thenCompose(paused -> awaitStart(link, deadlineNanos));
-                });
-    }
+        return group(link).awaitStart(partitions, broker.settings.requestTimeout()).thenAccept(hasStarted -> {
+if (!hasStarted) throw new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the binding exists, but its topic is not being read yet; bind it again to wait for that");
+});
+}
 
-    /** The group cannot be deleted until its member has left. */
-    private void deleteGroup(Link link, long deadlineNanos) {
-        completedFuture(DeleteGroupRequest.newBuilder()
-                        .setName(TopicForwarder.group(link))
-                        .build())
-                .thenCompose(groups()::delete)
-                .whenComplete((deleted, failure) -> {
-                    if (failure != null
-                            && CallFailure.of(failure).code() != Status.Code.NOT_FOUND
-                            && System.nanoTime() - deadlineNanos < 0)
-                        broker.context.after(POLL_PAUSE).thenRun(() -> deleteGroup(link, deadlineNanos));
-                });
-    }
-
-    private Groups groups() {
-        return broker.context.ownClient().get().service(Groups.class);
-    }
-
-    private long deadlineNanos() {
-        return System.nanoTime() + broker.settings.requestTimeout().toNanos();
-    }
+private SubscriptionGroup group(Link link) {
+return new SubscriptionGroup(broker.context.ownClient().get(), TopicForwarder.group(link), broker.context.executor());
+}
 }

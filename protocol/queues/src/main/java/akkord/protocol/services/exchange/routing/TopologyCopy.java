@@ -1,5 +1,6 @@
 package akkord.protocol.services.exchange.routing;
 
+import akkord.protocol.time.Stages;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -103,7 +104,13 @@ final class TopologyCopy {
         return attempt(() -> {
             requireFeature();
             TopologyRules.checkForm(change);
-            return send(change, System.nanoTime() + settings.requestTimeout().toNanos());
+            TopologyRequest request = new TopologyRequest.Change(change);
+return Stages.retry(() -> context.topology().ask(request, attemptTimeout()), (reply, lost) -> !isFinal(reply) && !isStopped, RETRY_PAUSE, settings.requestTimeout(), context.executor())
+.handleAsync((reply, lost) -> {
+if (!isFinal(reply)) throw unavailable();
+if (reply instanceof TopologyReply.Refused refused) throw new RefusedException(refused.why());
+return null;
+}, context.executor());
         });
     }
 
@@ -132,22 +139,9 @@ final class TopologyCopy {
         });
     }
 
-    private CompletionStage<Void> send(TopologyChange change, long deadlineNanos) {
-        return context.topology()
-                .ask(new TopologyRequest.Change(change), attemptTimeout())
-                .handleAsync(
-                        (reply, lost) -> {
-                            if (reply instanceof TopologyReply.Done)
-                                return CompletableFuture.<Void>completedFuture(null);
-                            if (reply instanceof TopologyReply.Refused refused
-                                    && refused.why().code() != ErrorCode.COORDINATOR_NOT_AVAILABLE)
-                                throw new RefusedException(refused.why());
-                            if (System.nanoTime() - deadlineNanos > 0 || isStopped()) throw unavailable();
-                            return context.after(RETRY_PAUSE).thenCompose(paused -> send(change, deadlineNanos));
-                        },
-                        context.executor())
-                .thenCompose(next -> next);
-    }
+    private static boolean isFinal(@Nullable TopologyReply reply) {
+return reply instanceof TopologyReply.Refused refused ? refused.why().code() != ErrorCode.COORDINATOR_NOT_AVAILABLE : reply instanceof TopologyReply.Done;
+}
 
     private final class Follower extends AbstractBehavior<Message> {
         private final CopyCore<Router> core = new CopyCore<>(Router::new, Router::topology);

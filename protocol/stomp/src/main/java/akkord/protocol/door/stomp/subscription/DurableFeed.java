@@ -1,5 +1,6 @@
 package akkord.protocol.door.stomp.subscription;
 
+import java.time.Duration;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -58,7 +59,7 @@ final class DurableFeed implements Feed {
     private final Destination.InTopic destination;
     private final FilterTrie<String> keys = new FilterTrie<>(FilterSyntax.AMQP);
     private final SubscriptionGroup group;
-    private final long startMillisMax;
+    private final Duration startTimeMax;
     private final int prefetch;
     private final DoorConnection connection;
     private final SteppedAccount memory;
@@ -89,7 +90,7 @@ final class DurableFeed implements Feed {
         this.destination = destination;
         keys.add(destination.filter(), destination.filter());
         this.group = group;
-        startMillisMax = context.settings().durableTimeout().toMillis();
+        startTimeMax = context.settings().durableTimeout();
         this.prefetch = prefetch;
     }
 
@@ -120,9 +121,8 @@ final class DurableFeed implements Feed {
                             return null;
                         },
                         connection.executor());
-        long deadlineMillis = SteadyTime.millis() + startMillisMax;
         String late = "the durable subscription has not started in time (akkord.stomp.durable-timeout); try again";
-        group.awaitStart(() -> started.isDone() ? 0 : topic.getPartitionsCount(), deadlineMillis)
+        group.awaitStart(() -> started.isDone() ? 0 : topic.getPartitionsCount(), startTimeMax)
                 .whenComplete((hasStarted, failure) -> {
                     if (failure == null && hasStarted) started.complete(null);
                     else

@@ -1,5 +1,6 @@
 package akkord.protocol.door.stomp.subscription;
 
+import java.time.Duration;
 import static akkord.protocol.door.stomp.frame.StompException.quoted;
 
 import akkord.protocol.door.stomp.destination.Destination;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class Subscriptions {
 
     /** A durable subscription that still has a member after this time is in use by another connection. */
-    private static final long LEAVE_MILLIS_MAX = 3_000;
+    private static final Duration LEAVE_TIME_MAX = Duration.ofSeconds(3);
 
     private static final long SUBSCRIPTION_BYTES = 1 << 10;
 
@@ -180,7 +181,7 @@ public final class Subscriptions {
         boolean deletes = isDurable(frame);
         OpenSubscription subscription = replyQueues.containsKey(name) ? null : byName.remove(name);
         if (subscription == null && deletes && frame.header("destination") != null)
-            return group(frame, frame.required("destination")).delete(SteadyTime.millis() + LEAVE_MILLIS_MAX);
+            return group(frame, frame.required("destination")).delete(LEAVE_TIME_MAX);
         if (subscription == null)
             throw new StompException(Status.Code.NOT_FOUND, "the connection has no subscription " + quoted(name));
         SubscriptionGroup group = subscription.terms().group();
@@ -188,7 +189,7 @@ public final class Subscriptions {
                 .finish()
                 .thenRunAsync(() -> byNumber.remove(subscription.terms().number()), eventLoop)
                 .thenCompose(closed -> deletes && group != null
-                        ? group.delete(SteadyTime.millis() + LEAVE_MILLIS_MAX)
+                        ? group.delete(LEAVE_TIME_MAX).thenRun(() -> {})
                         : CompletableFuture.completedFuture(null));
     }
 
