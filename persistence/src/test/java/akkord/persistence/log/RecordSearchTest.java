@@ -1,12 +1,12 @@
 package akkord.persistence.log;
 
-import akkord.protocol.codec.LogRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.persistence.log.file.DiskRate;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.search.Conditions;
 import akkord.protocol.search.PartitionSearch;

@@ -1,9 +1,9 @@
 package akkord.protocol.search;
 
-import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.partition.Sought;
 import com.google.protobuf.ByteString;

@@ -1,6 +1,5 @@
 package akkord.protocol.search;
 
-import akkord.protocol.codec.LogRecord;
 import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.BatchFault;
 import akkord.protocol.batch.RecordBatch;
@@ -8,6 +7,7 @@ import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
 import akkord.protocol.codec.DecodingPermit;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.partition.AbortedBatches;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;

@@ -47,11 +47,11 @@ public final class SearchStep {
     }
 
     /** The approximate size of a hit in a response. */
-private static long sizeInBytes(LogRecord hit) {
-return hit.contentBytes() + 64L * (1 + hit.headers().size());
-}
+    private static long sizeInBytes(LogRecord hit) {
+        return hit.contentBytes() + 64L * (1 + hit.headers().size());
+    }
 
-void add(LogRecord hit) {
+    void add(LogRecord hit) {
         hits.add(hit);
         bytes += sizeInBytes(hit);
     }

@@ -1,9 +1,9 @@
 package akkord.protocol.services.query;
 
-import akkord.protocol.codec.LogRecord;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;

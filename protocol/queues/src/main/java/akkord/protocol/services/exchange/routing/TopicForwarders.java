@@ -1,29 +1,19 @@
 package akkord.protocol.services.exchange.routing;
 
-import java.util.function.IntSupplier;
-import akkord.protocol.services.client.SubscriptionGroup;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.Link;
-import akkord.protocol.grpc.v1.DeleteGroupRequest;
-import akkord.protocol.grpc.v1.DescribeGroupRequest;
-import akkord.protocol.grpc.v1.Groups;
-import akkord.protocol.services.client.CallFailure;
-import io.grpc.Status;
-import java.time.Duration;
+import akkord.protocol.services.client.SubscriptionGroup;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 
 /** Runs a {@link TopicForwarder} for each binding from a topic, while this node is the one that forwards. Any thread. */
 final class TopicForwarders {
-
-    
 
     private final NodeExchanges broker;
     private final Map<Link, TopicForwarder> running = new HashMap<>();
@@ -59,12 +49,18 @@ final class TopicForwarders {
                 .topic(link.binding().source().name())
                 .map(topic -> topic.partitions().size())
                 .orElse(0);
-        return group(link).awaitStart(partitions, broker.settings.requestTimeout()).thenAccept(hasStarted -> {
-if (!hasStarted) throw new RefusedException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the binding exists, but its topic is not being read yet; bind it again to wait for that");
-});
-}
+        return group(link)
+                .awaitStart(partitions, broker.settings.requestTimeout())
+                .thenAccept(hasStarted -> {
+                    if (!hasStarted)
+                        throw new RefusedException(
+                                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                                "the binding exists, but its topic is not being read yet; bind it again to wait for that");
+                });
+    }
 
-private SubscriptionGroup group(Link link) {
-return new SubscriptionGroup(broker.context.ownClient().get(), TopicForwarder.group(link), broker.context.executor());
-}
+    private SubscriptionGroup group(Link link) {
+        return new SubscriptionGroup(
+                broker.context.ownClient().get(), TopicForwarder.group(link), broker.context.executor());
+    }
 }

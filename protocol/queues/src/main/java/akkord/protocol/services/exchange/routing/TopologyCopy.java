@@ -1,6 +1,5 @@
 package akkord.protocol.services.exchange.routing;
 
-import akkord.protocol.time.Stages;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -21,6 +20,7 @@ import akkord.protocol.exchange.TopologyRules;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.exchange.core.Router;
+import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -105,12 +105,20 @@ final class TopologyCopy {
             requireFeature();
             TopologyRules.checkForm(change);
             TopologyRequest request = new TopologyRequest.Change(change);
-return Stages.retry(() -> context.topology().ask(request, attemptTimeout()), (reply, lost) -> !isFinal(reply) && !isStopped, RETRY_PAUSE, settings.requestTimeout(), context.executor())
-.handleAsync((reply, lost) -> {
-if (!isFinal(reply)) throw unavailable();
-if (reply instanceof TopologyReply.Refused refused) throw new RefusedException(refused.why());
-return null;
-}, context.executor());
+            return Stages.retry(
+                            () -> context.topology().ask(request, attemptTimeout()),
+                            (reply, lost) -> !isFinal(reply) && !isStopped,
+                            RETRY_PAUSE,
+                            settings.requestTimeout(),
+                            context.executor())
+                    .handleAsync(
+                            (reply, lost) -> {
+                                if (!isFinal(reply)) throw unavailable();
+                                if (reply instanceof TopologyReply.Refused refused)
+                                    throw new RefusedException(refused.why());
+                                return null;
+                            },
+                            context.executor());
         });
     }
 
@@ -140,8 +148,10 @@ return null;
     }
 
     private static boolean isFinal(@Nullable TopologyReply reply) {
-return reply instanceof TopologyReply.Refused refused ? refused.why().code() != ErrorCode.COORDINATOR_NOT_AVAILABLE : reply instanceof TopologyReply.Done;
-}
+        return reply instanceof TopologyReply.Refused refused
+                ? refused.why().code() != ErrorCode.COORDINATOR_NOT_AVAILABLE
+                : reply instanceof TopologyReply.Done;
+    }
 
     private final class Follower extends AbstractBehavior<Message> {
         private final CopyCore<Router> core = new CopyCore<>(Router::new, Router::topology);

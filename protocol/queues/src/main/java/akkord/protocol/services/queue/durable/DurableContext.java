@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.durable;
 
+import akka.actor.typed.ActorSystem;
 import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.grpc.v1.Fetch;
@@ -24,6 +25,7 @@ import java.util.function.BooleanSupplier;
  * @param blocking for reading the log
  */
 public record DurableContext(
+        ActorSystem<?> system,
         int nodeId,
         MetadataCache metadata,
         ControllerAccess controller,

@@ -86,7 +86,7 @@ public final class DurableQueues {
     }
 
     DurableSubscription subscription(StoredQueue queue, ConsumeOptions options, DeliveryListener listener) {
-        DurableSubscription subscription = new DurableSubscription(context, keepers, reader, queue, options, listener);
+        DurableSubscription subscription = new DurableSubscription(this, queue, options, listener);
         subscriptions.add(subscription);
         subscription.ended().thenRun(() -> subscriptions.remove(subscription));
         return subscription;

@@ -115,6 +115,7 @@ public final class QueueServices implements QueueModule {
 
     private DurableQueues newDurable() {
         DurableContext inside = new DurableContext(
+                system,
                 context.nodeId(),
                 context.metadata(),
                 context.controller(),

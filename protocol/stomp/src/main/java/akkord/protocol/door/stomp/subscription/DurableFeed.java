@@ -1,6 +1,5 @@
 package akkord.protocol.door.stomp.subscription;
 
-import java.time.Duration;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -26,8 +25,8 @@ import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.FilterTrie;
 import akkord.protocol.share.AckType;
-import akkord.protocol.time.SteadyTime;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,5 @@
 package akkord.protocol.door.stomp.subscription;
 
-import java.time.Duration;
 import static akkord.protocol.door.stomp.frame.StompException.quoted;
 
 import akkord.protocol.door.stomp.destination.Destination;
@@ -15,10 +14,10 @@ import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.share.SubscriptionGroups;
-import akkord.protocol.time.SteadyTime;
 import com.google.common.primitives.Longs;
 import io.grpc.Status;
 import io.netty.channel.Channel;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
