@@ -20,6 +20,8 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when one log is compacted, and runs the pass. A background thread reads and writes; the log's owner only swaps in each
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * before the record that it deletes.
  */
 public final class LogCompaction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
 
     /** The owner of the log, as the compacting thread sees it. */
     public interface Owner {
@@ -264,6 +268,12 @@ public final class LogCompaction {
         List<List<ClosedSegment>> groups = SegmentGroups.of(
                 segmentsBelow(start, mappedBelow), log.settings().segmentBytes(), spanMillisMax());
         CompactionResult result = rewrite(groups, survivors, mappedBelow, start, owner, budget);
+        survivors
+                .firstUnreadable()
+                .ifPresent(offset -> LOG.warn(
+                        "compaction of {} keeps the batch at offset {}, which is malformed or too large to read",
+                        log.folder,
+                        offset));
         return result != null && compacted.finishPass(survivors.state(), start.truncations()) ? result : null;
     }
 

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /** How the records of a batch are compressed. The ordinal is the number in the batch's attributes. */
@@ -74,6 +75,7 @@ public enum BatchCompression {
      * @throws DamagedBatchException the data is not valid for this codec
      */
     byte[] decompress(ByteBuffer compressed, int bytesMax, DecodingPermit permit) throws IOException {
+        if (this == SNAPPY) return decompressBlocks(compressed, permit.batchBytesMax(bytesMax), permit);
         ByteArrayOutputStream small = new ByteArrayOutputStream(
                 (int) Math.max(CHUNK_BYTES, Math.min(3L * compressed.remaining(), DecodingPermit.SMALL_BYTES_MAX)));
         int size = measure(compressed.duplicate(), permit.batchBytesMax(bytesMax), small);
@@ -81,8 +83,28 @@ public enum BatchCompression {
         // A second pass, because a growing buffer would take three times the batch's size.
         permit.acquire(size);
         byte[] plain = new byte[size];
-        try (InputStream codec = unpack(compressed)) {
+        try (InputStream codec = unpack(compressed, bytesMax, permit)) {
             codec.readNBytes(plain, 0, size);
+        } catch (IOException | RuntimeException unreadable) {
+            throw damaged(unreadable);
+        }
+        return plain;
+    }
+
+    /** Snappy's blocks declare their sizes, so they are added up first and then decompressed in place. */
+    private byte[] decompressBlocks(ByteBuffer compressed, int bytesMax, DecodingPermit permit) throws IOException {
+        long size = 0;
+        try {
+            for (SnappyBlocks blocks = new SnappyBlocks(compressed); blocks.next(); ) size += blocks.size();
+        } catch (IOException unreadable) {
+            throw damaged(unreadable);
+        }
+        if (size > bytesMax) throw new BatchTooLargeException(bytesMax);
+        if (size > DecodingPermit.SMALL_BYTES_MAX) permit.acquire((int) size);
+        byte[] plain = new byte[(int) size];
+        try {
+            SnappyBlocks blocks = new SnappyBlocks(compressed);
+            for (int at = 0; blocks.next(); at += blocks.size()) blocks.decompressTo(plain, at);
         } catch (IOException | RuntimeException unreadable) {
             throw damaged(unreadable);
         }
@@ -92,7 +114,7 @@ public enum BatchCompression {
     /** Returns the decompressed size. {@code small} gets all the bytes only if the batch needs no permit. */
     private int measure(ByteBuffer compressed, int bytesMax, OutputStream small) throws IOException {
         int size = 0;
-        try (InputStream codec = unpack(compressed)) {
+        try (InputStream codec = unpack(compressed, bytesMax, DecodingPermit.UNLIMITED)) {
             byte[] chunk = new byte[CHUNK_BYTES];
             for (int read = codec.read(chunk); read >= 0; read = codec.read(chunk)) {
                 if (read > bytesMax - size) throw new BatchTooLargeException(bytesMax);
@@ -111,9 +133,18 @@ public enum BatchCompression {
         return new DamagedBatchException("a batch cannot be decompressed as " + name(), cause);
     }
 
-    /** Decompresses as a stream. On invalid input, the exception depends on the codec. */
-    InputStream unpack(ByteBuffer compressed) {
-        return codec().wrapForInput(compressed, MAGIC, BufferSupplier.NO_CACHING);
+    /**
+     * Decompresses as a stream. On invalid input, the exception depends on the codec. LZ4 holds a block of at most 4 MiB, and zstd a
+     * window outside the heap that grows with what is read.
+     *
+     * @param blockBytesMax limits a snappy block, which {@code permit} covers
+     */
+    InputStream unpack(ByteBuffer compressed, int blockBytesMax, DecodingPermit permit) throws IOException {
+        return switch (this) {
+            case GZIP -> new GzipStream(new ByteBufferInputStream(compressed));
+            case SNAPPY -> new SnappyBlocks(compressed).stream(permit.batchBytesMax(blockBytesMax), permit);
+            case NONE, LZ4, ZSTD -> codec().wrapForInput(compressed, MAGIC, BufferSupplier.NO_CACHING);
+        };
     }
 
     private Compression codec() {

@@ -140,6 +140,11 @@ public final class BatchReader {
         return nextOffset;
     }
 
+    /** The base offset of the last batch that had a valid checksum. */
+    public long batchOffset() {
+        return baseOffset;
+    }
+
     /** Where the batch entered last begins, counted from the position the buffer was given at. Bytes. */
     public int batchStart() {
         return batch - start;
@@ -157,7 +162,7 @@ public final class BatchReader {
         if (decompressedBytes > 0) {
             parser = new RecordParser(bytes, 0, 0);
             decompressedBytes = 0;
-            permit.close();
+            permit.leaveBatch();
         }
         int at = nextBatch;
         batch = at;

@@ -17,15 +17,22 @@ public final class DecodingPermit implements AutoCloseable {
     private static final Semaphore SHARED = new Semaphore(SHARED_BYTES, true);
 
     /** For tools, and for callers that have a bound of their own. Needs no {@link #close}. */
-    public static final DecodingPermit UNLIMITED = new DecodingPermit(false, bytes -> {});
+    public static final DecodingPermit UNLIMITED = new DecodingPermit(0, bytes -> {});
 
-    private final boolean isLimited;
+    /** How many batches the permit covers at a time; 0 for any number. */
+    private final int batches;
+
     private final IntConsumer beforeLargeBatch;
     private int heldBytes;
 
-    private DecodingPermit(boolean isLimited, IntConsumer beforeLargeBatch) {
-        this.isLimited = isLimited;
+    private DecodingPermit(int batches, IntConsumer beforeLargeBatch) {
+        this.batches = batches;
         this.beforeLargeBatch = beforeLargeBatch;
+    }
+
+    /** For two readers whose records are compared. After a large batch it holds all the shared memory until it is closed. */
+    public static DecodingPermit openForTwo() {
+        return new DecodingPermit(2, bytes -> {});
     }
 
     public static DecodingPermit open() {
@@ -38,27 +45,32 @@ public final class DecodingPermit implements AutoCloseable {
      * @param beforeLargeBatch gets the size of a large batch before it is allocated; an exception reaches the reader's caller
      */
     public static DecodingPermit open(IntConsumer beforeLargeBatch) {
-        return new DecodingPermit(true, beforeLargeBatch);
+        return new DecodingPermit(1, beforeLargeBatch);
     }
 
     /** The largest batch that this heap can hold beside the memory budget. */
     public int batchBytesMax(int configured) {
-        return isLimited ? (int) Math.min(configured, HEAP_BYTES / 4) : configured;
+        return batches > 0 ? (int) Math.min(configured, HEAP_BYTES / 4 / batches) : configured;
     }
 
     /** A header takes two bytes in a batch and about 200 as objects, so one record's headers get a twentieth of the heap. */
     long headersMax() {
-        return isLimited ? HEAP_BYTES / 4096 : Long.MAX_VALUE;
+        return batches > 0 ? HEAP_BYTES / 4096 : Long.MAX_VALUE;
     }
 
     /** Releases the previous batch, then blocks until there is room for this one. */
     void acquire(int bytes) {
-        if (!isLimited) return;
+        if (batches == 0 || (batches > 1 && heldBytes > 0)) return;
         close();
         beforeLargeBatch.accept(bytes);
-        int clamped = Math.min(bytes, SHARED_BYTES);
+        int clamped = batches > 1 ? SHARED_BYTES : Math.min(bytes, SHARED_BYTES);
         SHARED.acquireUninterruptibly(clamped);
         heldBytes = clamped;
+    }
+
+    /** A reader has left its batch. */
+    void leaveBatch() {
+        if (batches == 1) close();
     }
 
     /** Releases the batch. The permit can be used again. */

@@ -6,14 +6,7 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.partition.LogReader.TimestampedOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
 import java.util.Optional;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /**
  * Searches a batch for a record by timestamp. Decompresses as a stream and skips keys and values, so it needs little
@@ -21,35 +14,42 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
  */
 public final class RecordTimes {
 
+    /** Limits the work for one batch: a megabyte of zstd can hold 30 GB. */
+    private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
+
     private RecordTimes() {}
 
     /**
      * The first record at or after both the time and the offset; empty if the batch has none.
      *
      * @param batch one whole batch from position to limit
-     * @throws DamagedBatchException it is none
+     * @throws DamagedBatchException the batch cannot be searched; the message names its offset
      */
     public static Optional<TimestampedOffset> firstAtOrAfter(ByteBuffer batch, long timestampMillis, long fromOffset)
             throws IOException {
-        BatchFault fault = BatchCheck.fault(batch, batch.position(), batch.limit());
-        if (fault != null) throw new DamagedBatchException("a batch is damaged: " + fault.sentence());
-        if (RecordBatch.isControl(batch, batch.position())) return Optional.empty();
-        int epoch = RecordBatch.partitionLeaderEpoch(batch, batch.position());
-        try (CloseableIterator<Record> records = records(batch)) {
-            while (records.hasNext()) {
-                Record record = records.next();
-                if (record.offset() < fromOffset || record.timestamp() < timestampMillis) continue;
-                return Optional.of(new TimestampedOffset(record.offset(), record.timestamp(), epoch));
+        int at = batch.position();
+        long baseOffset = RecordBatch.baseOffset(batch, at);
+        BatchFault fault = BatchCheck.fault(batch, at, batch.limit());
+        if (fault != null)
+            throw new DamagedBatchException("the batch at offset " + baseOffset + " is damaged: " + fault.sentence());
+        if (RecordBatch.isControl(batch, at)) return Optional.empty();
+        try (DecodingPermit permit = DecodingPermit.open();
+                RecordHeads records = new RecordHeads(batch, DECOMPRESSED_BYTES_MAX, permit)) {
+            for (int left = RecordBatch.recordCount(batch, at); left > 0; left--) {
+                records.next();
+                long offset = baseOffset + records.offsetDelta();
+                long time = RecordBatch.isLogAppendTime(batch, at)
+                        ? RecordBatch.maxTimestamp(batch, at)
+                        : RecordBatch.baseTimestamp(batch, at) + records.timestampDelta();
+                if (offset >= fromOffset && time >= timestampMillis)
+                    return Optional.of(
+                            new TimestampedOffset(offset, time, RecordBatch.partitionLeaderEpoch(batch, at)));
             }
             return Optional.empty();
-        } catch (RuntimeException unreadable) {
-            throw new DamagedBatchException("the records of a batch cannot be read", unreadable);
+        } catch (IOException | RuntimeException unreadable) {
+            throw new DamagedBatchException(
+                    "the batch at offset " + baseOffset + " cannot be searched by time: " + unreadable.getMessage(),
+                    unreadable);
         }
-    }
-
-    private static CloseableIterator<Record> records(ByteBuffer batch) {
-        Iterator<MutableRecordBatch> one =
-                MemoryRecords.readableRecords(batch.slice()).batches().iterator();
-        return ((DefaultRecordBatch) one.next()).skipKeyValueIterator(BufferSupplier.NO_CACHING);
     }
 }

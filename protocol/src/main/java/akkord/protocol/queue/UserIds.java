@@ -1,6 +1,7 @@
 package akkord.protocol.queue;
 
 import akkord.protocol.codec.BatchReader;
+import akkord.protocol.codec.DecodingPermit;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
@@ -51,8 +52,9 @@ public final class UserIds {
 
     /** Why the user may not write these batches to a queue. */
     public static Optional<String> problem(String user, ByteBuffer batches) {
-        try {
-            BatchReader records = new BatchReader(batches.duplicate(), DECOMPRESSED_BYTES_MAX);
+        try (DecodingPermit permit = DecodingPermit.open()) {
+            BatchReader records =
+                    new BatchReader(batches.duplicate(), DECOMPRESSED_BYTES_MAX, BatchReader.Filter.NONE, permit);
             while (records.next()) {
                 // The reader reaches the headers by way of key and value.
                 records.key();

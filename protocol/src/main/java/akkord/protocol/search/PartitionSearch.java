@@ -114,7 +114,7 @@ public final class PartitionSearch {
                 from = record.offset() + 1;
                 return !step.isFull();
             });
-            if (!isReadable) step.unreadable();
+            if (!isReadable) step.unreadable(piece.baseOffset(batch));
             if (!step.isFull()) from = Math.min(below, Math.max(from, end));
         }
     }
@@ -155,7 +155,7 @@ public final class PartitionSearch {
             while (room.isExceeded() && last.size() > 1) room.leave(last.removeFirst());
             return true;
         });
-        if (!isReadable) step.unreadable();
+        if (!isReadable) step.unreadable(piece.baseOffset(batch));
         while (!last.isEmpty()) {
             LogRecord record = last.removeLast();
             below = record.offset();

@@ -14,6 +14,7 @@ public final class SearchStep {
     private long bytesRead;
     private long bytesSkipped;
     private int unreadableBatches;
+    private long unreadableOffset;
     private boolean hasLeftSome;
 
     /** @param bytesMax limits the total size of the hits; a single larger record is still accepted */
@@ -42,6 +43,11 @@ public final class SearchStep {
         return unreadableBatches;
     }
 
+    /** The offset of the first batch that could not be searched, if there was one. */
+    public long unreadableOffset() {
+        return unreadableOffset;
+    }
+
     public boolean isFull() {
         return hasLeftSome || bytes >= bytesMax || hits.size() >= hitsMax;
     }
@@ -64,8 +70,8 @@ public final class SearchStep {
         bytesSkipped += more;
     }
 
-    void unreadable() {
-        unreadableBatches++;
+    void unreadable(long baseOffset) {
+        if (unreadableBatches++ == 0) unreadableOffset = baseOffset;
     }
 
     Room room() {

@@ -7,6 +7,7 @@ import akkord.protocol.codec.DamagedBatchException;
 import akkord.protocol.codec.RecordSieve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,6 +130,11 @@ public final class Survivors implements BatchRule {
         long cleanBelow = Math.min(mappedBelow, unreadableFrom);
         if (heldBelow > 0) return new CompactionState(mappedBelow, cleanBelow, heldBelow, nowMillis);
         return new CompactionState(mappedBelow, cleanBelow, unexpiredBelow, unexpiredUntilMillis);
+    }
+
+    /** The offset of the first batch that could not be read. */
+    public OptionalLong firstUnreadable() {
+        return unreadableFrom == ALL_READ ? OptionalLong.empty() : OptionalLong.of(unreadableFrom);
     }
 
     /** A batch that is malformed, or too large to decompress, stays as it is. */

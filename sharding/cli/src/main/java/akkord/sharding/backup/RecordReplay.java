@@ -4,6 +4,8 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.codec.BatchReader;
+import akkord.protocol.codec.BatchTooLargeException;
+import akkord.protocol.codec.DamagedBatchException;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.BackupPartition;
@@ -47,7 +49,8 @@ final class RecordReplay implements AutoCloseable {
     /** The most bytes that a record needs in a batch beyond its size in a request. */
     private static final int RECORD_OVERHEAD_BYTES = 24;
 
-    private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
+    private static final int DECOMPRESSED_BYTES_MAX =
+            (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 2);
     private static final Duration ANSWERS_WITHIN = Duration.ofMinutes(2);
 
     private final BackupFolder folder;
@@ -97,9 +100,15 @@ final class RecordReplay implements AutoCloseable {
             while (file.hasNext()) {
                 ByteBuffer batch = file.next();
                 BatchReader records = new BatchReader(batch, DECOMPRESSED_BYTES_MAX, uncommitted);
-                while (records.next())
-                    if (records.offset() >= partition.getStartOffset() && unsettled.test(records.offset()))
-                        visitor.visit(records.offset(), record(records), RecordBatch.compressionCodec(batch, 0));
+                try {
+                    while (records.next())
+                        if (records.offset() >= partition.getStartOffset() && unsettled.test(records.offset()))
+                            visitor.visit(records.offset(), record(records), RecordBatch.compressionCodec(batch, 0));
+                } catch (DamagedBatchException | BatchTooLargeException unreadable) {
+                    throw new BackupException("The batch at offset " + RecordBatch.baseOffset(batch, 0) + " of "
+                            + topic.getName() + "-" + partition.getPartition() + " cannot be read: "
+                            + unreadable.getMessage() + ".");
+                }
             }
         }
     }

@@ -268,16 +268,17 @@ final class PartitionReader {
             if (bytes > 0) return new DecodedRecords(bytes, next);
             if (!from.form().skipsMalformed()) throw unreadable(next, reader, damaged);
             LOG.warn(
-                    "a reader of {} skips the rest of the malformed batch before offset {}: {}",
+                    "a reader of {} skips the rest of the malformed batch at offset {}: {}",
                     from.partition(),
-                    reader.nextOffset(),
+                    reader.batchOffset(),
                     damaged.getMessage());
         } catch (BatchTooLargeException tooLarge) {
             if (bytes > 0) return new DecodedRecords(bytes, next);
             if (!from.form().skipsTooLarge())
                 throw new RefusedException(
                         ErrorCode.RECORD_LIST_TOO_LARGE,
-                        records.getTopic() + "-" + records.getPartition() + ": " + tooLarge.getMessage());
+                        records.getTopic() + "-" + records.getPartition() + " at offset " + reader.batchOffset() + ": "
+                                + tooLarge.getMessage());
         }
         return new DecodedRecords(bytes, Math.max(offset, Math.min(below, reader.nextOffset())));
     }

@@ -2,6 +2,7 @@ package akkord.protocol.services.produce;
 
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
+import akkord.protocol.codec.DecodingPermit;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.partition.Acks;
@@ -118,11 +119,13 @@ final class NumberedAppends {
     }
 
     private boolean isSame(LogReader log, ByteBuffer sent, long baseOffset) throws IOException {
-        try (LogSlice slice = log.read(baseOffset, Long.MAX_VALUE, sent.remaining(), true)) {
+        try (LogSlice slice = log.read(baseOffset, Long.MAX_VALUE, sent.remaining(), true);
+                DecodingPermit permit = DecodingPermit.openForTwo()) {
             ByteBuffer there = ByteBuffer.allocate(slice.length());
             slice.copyTo(there);
-            BatchReader written = new BatchReader(there.flip(), decompressedBytesMax);
-            BatchReader again = new BatchReader(sent.duplicate(), decompressedBytesMax);
+            BatchReader written = new BatchReader(there.flip(), decompressedBytesMax, BatchReader.Filter.NONE, permit);
+            BatchReader again =
+                    new BatchReader(sent.duplicate(), decompressedBytesMax, BatchReader.Filter.NONE, permit);
             while (again.next() && written.next()) {
                 boolean isSame = Objects.equals(again.key(), written.key())
                         && Objects.equals(again.value(), written.value())

@@ -191,6 +191,7 @@ final class LocalQuery {
                 .setBytesSkipped(step.bytesSkipped())
                 .setUnreadableBatches(step.unreadableBatches())
                 .setEnd(isOver);
+        if (step.unreadableBatches() > 0) progress.setUnreadableOffset(step.unreadableOffset());
         if (decoder != null) progress.setNotDecodedReason(decoder.notDecodedReason());
         if (request.getNewestFirst() && !now.isOver())
             log.maxTimestamp(now.below()).ifPresent(latest -> progress.setLatestLeftMs(latest.timestampMillis()));

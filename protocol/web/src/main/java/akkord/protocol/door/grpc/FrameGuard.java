@@ -2,13 +2,13 @@ package akkord.protocol.door.grpc;
 
 import akka.util.ByteString;
 import akka.util.ByteStringBuilder;
+import akkord.protocol.codec.GzipStream;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.GZIPInputStream;
 
 /**
  * Validates the frames of one request. Refuses a message by its announced length before buffering any of it, and
@@ -97,7 +97,7 @@ final class FrameGuard implements FrameGuardStage.Guard {
     }
 
     private byte[] decompressed() {
-        try (GZIPInputStream gzip = new GZIPInputStream(new ByteArrayInputStream(compressed.toByteArray()))) {
+        try (GzipStream gzip = new GzipStream(new ByteArrayInputStream(compressed.toByteArray()))) {
             byte[] plain = gzip.readNBytes(messageBytesMax);
             if (gzip.read() >= 0) throw tooLarge("decompressed, the message has more than " + plain.length + " bytes");
             return plain;

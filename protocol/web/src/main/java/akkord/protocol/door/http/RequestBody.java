@@ -5,12 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.Done;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
+import akkord.protocol.codec.GzipStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.zip.GZIPInputStream;
 
 /** The body of one request, which is either read or dropped. */
 final class RequestBody {
@@ -74,7 +74,7 @@ final class RequestBody {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         byte[] part = new byte[UNPACKED_AT_A_TIME_BYTES];
         share.giveBack(packed.length);
-        try (InputStream in = new GZIPInputStream(new java.io.ByteArrayInputStream(packed))) {
+        try (InputStream in = new GzipStream(new java.io.ByteArrayInputStream(packed))) {
             for (int length = in.read(part); length >= 0; length = in.read(part)) {
                 bodies.checkSize((long) whole.size() + length);
                 share.take(length);

@@ -117,7 +117,9 @@ final class MatchPrinter {
                     + progress.getError().getMessage());
         if (progress.getUnreadableBatches() > 0)
             tell(partition + " has " + Quantities.count(progress.getUnreadableBatches(), "batch", "batches")
-                    + " that cannot be read and may contain matches.");
+                    + " that cannot be read and may contain matches"
+                    + (progress.hasUnreadableOffset() ? ", first at offset " + progress.getUnreadableOffset() : "")
+                    + ".");
         if (!progress.getNotDecodedReason().isEmpty() && !hasWarnedOfStoredBytes) {
             hasWarnedOfStoredBytes = true;
             end();

@@ -6,6 +6,7 @@ import akkord.protocol.codec.RecordNumbers;
 import akkord.protocol.door.kafka.connection.Call;
 import io.netty.util.AttributeKey;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 final class OffsetDeltaCheck {
 
     private static final AttributeKey<Boolean> IS_RIGHT = AttributeKey.valueOf("numbers its records rightly");
+
+    private static final AttributeKey<Integer> FAILURES = AttributeKey.valueOf("batches with unreadable records");
+
+    /** Each check may decompress a megabyte on the event loop, and one request can have thousands of batches. */
+    private static final int FAILURES_MAX = 64;
 
     private static final int CODEC_MAX = 4;
 
@@ -28,10 +34,19 @@ final class OffsetDeltaCheck {
         // The partition reports other defects more precisely.
         boolean isOne = RecordBatch.compressionCodec(batch, at) <= CODEC_MAX && RecordBatch.isCrcValid(batch, at);
         if (RecordBatch.recordCount(batch, at) < 2 || !isOne) return null;
+        int failures =
+                Objects.requireNonNullElse(call.ofConnection().attr(FAILURES).get(), 0);
+        if (failures >= FAILURES_MAX && RecordBatch.compressionCodec(batch, at) != 0)
+            return "this connection has sent " + failures + " malformed batches and no valid one; connect again";
+        String problem = problem(batch);
+        if (problem == null) call.ofConnection().attr(IS_RIGHT).set(true);
+        else call.ofConnection().attr(FAILURES).set(Math.min(FAILURES_MAX, failures + 1));
+        return problem;
+    }
+
+    private static @Nullable String problem(ByteBuffer batch) {
         try {
-            if (!RecordNumbers.areCounted(batch)) return "the second record of the batch has not the offset delta 1";
-            call.ofConnection().attr(IS_RIGHT).set(true);
-            return null;
+            return RecordNumbers.areCounted(batch) ? null : "the second record of the batch has not the offset delta 1";
         } catch (DamagedBatchException unreadable) {
             return unreadable.getMessage();
         }

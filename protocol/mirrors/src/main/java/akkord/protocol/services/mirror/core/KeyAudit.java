@@ -5,6 +5,7 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
 import akkord.protocol.codec.DamagedBatchException;
+import akkord.protocol.codec.DecodingPermit;
 import akkord.protocol.partition.AbortedTransaction;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -170,8 +171,8 @@ final class KeyAudit {
     /** A batch that cannot be read is passed over, as it is by compaction. */
     private List<KeyedRecord> keyedRecords(ByteBuffer batch, long producerId, boolean isHere) throws IOException {
         List<KeyedRecord> records = new ArrayList<>();
-        try {
-            BatchReader reader = new BatchReader(batch, decompressedBytesMax);
+        try (DecodingPermit permit = DecodingPermit.open()) {
+            BatchReader reader = new BatchReader(batch, decompressedBytesMax, BatchReader.Filter.NONE, permit);
             while (reader.next()) {
                 ByteString key = reader.key();
                 if (key != null)

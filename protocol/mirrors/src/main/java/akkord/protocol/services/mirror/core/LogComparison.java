@@ -3,6 +3,7 @@ package akkord.protocol.services.mirror.core;
 import akkord.protocol.batch.CopiedBatches;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
+import akkord.protocol.codec.DecodingPermit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -130,9 +131,10 @@ public final class LogComparison {
             matched = true;
             equalRecords += RecordBatch.recordCount(own, 0);
         } else {
-            try {
+            try (DecodingPermit permit = DecodingPermit.openForTwo()) {
                 compareRecords(
-                        new BatchReader(own, decompressedBytesMax), new BatchReader(other, decompressedBytesMax));
+                        new BatchReader(own, decompressedBytesMax, BatchReader.Filter.NONE, permit),
+                        new BatchReader(other, decompressedBytesMax, BatchReader.Filter.NONE, permit));
             } catch (IOException unreadable) {
                 differ(
                         base(own),

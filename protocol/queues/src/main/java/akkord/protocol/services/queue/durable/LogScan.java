@@ -102,16 +102,15 @@ final class LogScan {
                 if (next > from) return next;
                 throw new RefusedException(
                         ErrorCode.MESSAGE_TOO_LARGE,
-                        "the batch before offset " + records.nextOffset() + " cannot be read: "
-                                + tooLarge.getMessage());
+                        "the batch at offset " + records.batchOffset() + " cannot be read: " + tooLarge.getMessage());
             } catch (DamagedBatchException unreadable) {
                 if (!records.isAsWritten())
                     throw slice.damaged(records.batchStart(), String.valueOf(unreadable.getMessage()))
                             .onlyInBatchUpTo(RecordBatch.lastOffset(batches, records.batchStart()));
                 LOG.warn(
-                        "queue {} skips the rest of the batch before offset {}, which its producer wrote so that it cannot be read: {}",
+                        "queue {} skips the rest of the batch at offset {}, which its producer wrote so that it cannot be read: {}",
                         queue.name(),
-                        records.nextOffset(),
+                        records.batchOffset(),
                         unreadable.getMessage());
             }
             return Math.min(below, records.nextOffset());

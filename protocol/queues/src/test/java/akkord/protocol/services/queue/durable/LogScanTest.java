@@ -57,7 +57,7 @@ class LogScanTest {
         Position keeper = new Position(0, 0, 3, false);
 
         assertThatThrownBy(() -> LogScan.report(QUEUE, view, log, keeper, 100))
-                .hasMessageContaining("the batch before offset 1 cannot be read");
+                .hasMessageContaining("the batch at offset 0 cannot be read");
         assertThat(LogScan.report(QUEUE, view, log, keeper, 2_000).arrivals()).hasSize(1);
     }
 

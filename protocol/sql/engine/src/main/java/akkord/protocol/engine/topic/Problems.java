@@ -26,9 +26,16 @@ public final class Problems {
     }
 
     /** @param what completes "3 records of orders have" */
-    public synchronized void add(String what, int partition, long offset) {
+    public void add(String what, int partition, long offset) {
+        add(what, 1, partition, offset);
+    }
+
+    /** @param offset of the first of these records */
+    synchronized void add(String what, long records, int partition, long offset) {
+        if (records == 0) return;
         Count count = counts.computeIfAbsent(what, added -> new Count());
-        if (count.records++ == 0) count.first = " (first in partition " + partition + " at offset " + offset + ")";
+        if (count.records == 0) count.first = " (first in partition " + partition + " at offset " + offset + ")";
+        count.records += records;
     }
 
     public synchronized void add(String what, long records) {

@@ -125,7 +125,11 @@ final class QueryCursor implements RecordCursor {
         link.request(NodeCall.newBuilder().setId(query).setNext(true));
         for (QueryProgress step : response.getProgressList()) {
             if (step.hasError()) throw SessionLink.failure(step.getError());
-            problems.add("a malformed batch, which was skipped and counts as one record", step.getUnreadableBatches());
+            problems.add(
+                    "a malformed batch, which was skipped and counts as one record",
+                    step.getUnreadableBatches(),
+                    step.getPartition(),
+                    step.getUnreadableOffset());
             advanceTo(step.getFromOffset());
         }
         records = response.getRecordsList().iterator();
