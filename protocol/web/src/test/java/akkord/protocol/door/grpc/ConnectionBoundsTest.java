@@ -226,4 +226,38 @@ class ConnectionBoundsTest {
         connect("127.0.0.4").close();
         assertThat(isClosed(connect("127.0.0.4"))).isTrue();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"18446744073709551621", "0 5", ""})
+    void aLengthThatIsNoPlainNumberIsRefusedAndItsBodyIsNoRequest(String length) throws IOException {
+        try (Socket socket = connect("127.0.0.1")) {
+            String head = "GET / HTTP/1.1\r\nHost: localhost\r\n";
+            socket.getOutputStream()
+                    .write((head + "Content-Length: " + length + "\r\n\r\n12345" + head + "Connection: close\r\n\r\n")
+                            .getBytes(UTF_8));
+            assertThat(socket.getInputStream().readAllBytes())
+                    .asString(UTF_8)
+                    .startsWith("HTTP/1.1 400")
+                    .containsOnlyOnce("HTTP/1.1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aWindowThatOverflowsIsAFlowControlError(int streamId) throws IOException {
+        int goAway = 7;
+        int flowControlError = 3;
+        // the frames arrive together, before the stream has a response
+        String settings = "000006 04 00 00000000 0004 00000000";
+        String get = "000012 01 05 00000001 8286 0403 2f7631 0109 6c6f63616c686f7374";
+        String update = "000004 08 00 %08x 7fffffff".formatted(streamId);
+        try (Socket socket = connect("127.0.0.1")) {
+            socket.getOutputStream()
+                    .write(HexFormat.of().parseHex((PREFACE + settings + get + update + update).replace(" ", "")));
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            for (int head = in.readInt(); (head & 0xff) != goAway; head = in.readInt()) in.skipNBytes(5 + (head >>> 8));
+            in.skipNBytes(9);
+            assertThat(in.readInt()).isEqualTo(flowControlError);
+        }
+    }
 }

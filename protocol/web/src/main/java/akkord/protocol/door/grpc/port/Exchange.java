@@ -72,7 +72,7 @@ public final class Exchange {
 
     /** Counts a client's call. False if the budget has no room for it or for its connection: refuse the request. */
     public boolean admitClient() {
-        return connection.admit() && call.tryReserve(CALL_BYTES);
+        return connection.admit() && connection.mayHaveCall(CALL_BYTES) && call.tryReserve(CALL_BYTES);
     }
 
     /** Another node's call is admitted however much clients hold. */

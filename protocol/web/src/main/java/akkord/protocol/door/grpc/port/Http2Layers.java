@@ -15,7 +15,6 @@ import akka.http.scaladsl.model.HttpRequest;
 import akka.http.scaladsl.model.HttpResponse;
 import akka.http.scaladsl.settings.ServerSettings;
 import akka.stream.javadsl.BidiFlow;
-import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.util.ByteString;
 import java.util.List;
@@ -40,11 +39,8 @@ final class Http2Layers {
         this.settings = settings;
         var parsing = settings.parserSettings();
         messages = new BidiFlow<>(Http2Blueprint.httpLayer(settings, log, dates));
-        frames = BidiFlow.fromFlows(
-                        Flow.<FrameEvent>create(),
-                        Flow.<FrameEvent, FrameEvent>fromFunction(Http2Layers::withoutFrameSize))
-                .atop(new BidiFlow<>(
-                        FrameLogger.logFramesIfEnabled(settings.http2Settings().logFrames())))
+        frames = new BidiFlow<>(
+                        FrameLogger.logFramesIfEnabled(settings.http2Settings().logFrames()))
                 .atop(new BidiFlow<>(Http2Blueprint.hpackCoding(HttpHeaderParser.apply(parsing, log), parsing)))
                 .atop(new BidiFlow<>(Http2Blueprint.framing(settings.http2Settings(), log)))
                 .atop(new BidiFlow<>(Http2Blueprint.errorHandling(log)))
@@ -52,11 +48,20 @@ final class Http2Layers {
                         settings.timeouts().idleTimeout())));
     }
 
-    /** @param ofClient the settings that came with an {@link UpgradeOffer}, if any */
+    /**
+     * The layers of one connection.
+     *
+     * @param ofClient the settings that came with an {@link UpgradeOffer}, if any
+     */
     BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, ServerTerminator> stack(List<Setting> ofClient) {
         var streams = new BidiFlow<>(Http2Blueprint.serverDemux(
                 settings.http2Settings(), withoutFrameSize(ofClient), /* upgraded= */ false));
-        return messages.atop(streams, Keep.<NotUsed, ServerTerminator>right()).atop(frames);
+        SendWindows windows = new SendWindows(ofClient);
+        BidiFlow<FrameEvent, FrameEvent, FrameEvent, FrameEvent, NotUsed> checks =
+                BidiFlow.fromFunctions(windows::sent, frame -> withoutFrameSize(windows.received(frame)));
+        return messages.atop(streams, Keep.<NotUsed, ServerTerminator>right())
+                .atop(checks)
+                .atop(frames);
     }
 
     private static FrameEvent withoutFrameSize(FrameEvent frame) {

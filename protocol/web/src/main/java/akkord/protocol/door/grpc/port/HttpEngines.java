@@ -48,7 +48,8 @@ import scala.util.Try;
 
 /**
  * Akka HTTP's engines for HTTP/1.1 and HTTP/2, for one connection at a time. Its public API gives HTTP/2 only together with the
- * socket, with no place for a bound between them; only this class and {@link Http2Layers} use its internal one (decision 25).
+ * socket, with no place for a bound between them; only this class, {@link Http2Layers} and {@link SendWindows} use its internal one
+ * (decision 25).
  */
 final class HttpEngines {
     private static final ByteString PREFACE_BEGINS = ByteString.fromString("PRI ");
@@ -62,7 +63,6 @@ final class HttpEngines {
     private final MasterServerTerminator open;
     private final Http2Layers layers;
     private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, ServerTerminator> http1;
-    private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, ServerTerminator> http2;
 
     HttpEngines(ActorSystem system, ServerSettings settings, PortSettings port, boolean encrypted) {
         this.system = system;
@@ -74,7 +74,6 @@ final class HttpEngines {
         http1 = new BidiFlow<>(GracefulTerminatorStage.apply(system, settings)
                 .atop(http.serverLayer(settings, Option.empty(), system.log(), encrypted)));
         layers = new Http2Layers(settings, system.log(), http.dateHeaderRendering());
-        http2 = layers.stack(List.of()).atop(new BidiFlow<>(Http2Blueprint$.MODULE$.unwrapTls()));
     }
 
     /**
@@ -87,12 +86,20 @@ final class HttpEngines {
             Function<HttpRequest, CompletionStage<HttpResponse>> handler,
             Predicate<ByteString> frames,
             Http2Streams streams) {
+        ContentLengths lengths = new ContentLengths();
         var requests = Flow.<HttpRequest>create()
                 .mapAsync(settings.pipeliningLimit(), request -> answerOrUpgrade(request, handler, frames, streams))
+                .map(response -> {
+                    if (response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)) lengths.upgraded();
+                    return response;
+                })
                 .joinMat(http1, Keep.<NotUsed, ServerTerminator>right());
         var old = Flow.<SslTlsInbound>create()
-                .map(HttpEngines::inPieces)
+                .map(inbound -> inbound instanceof SessionBytes read
+                        ? inPieces(new SessionBytes(read.session(), lengths.checked(read.bytes())))
+                        : inbound)
                 .viaMat(requests, Keep.<NotUsed, ServerTerminator>right());
+        var http2 = layers.stack(List.of()).atop(new BidiFlow<>(Http2Blueprint$.MODULE$.unwrapTls()));
         var framed = Flow.<SslTlsInbound>create()
                 .filter(inbound -> !(inbound instanceof SessionBytes some) || frames.test(some.bytes()))
                 .viaMat(
@@ -113,8 +120,8 @@ final class HttpEngines {
      * The parser of HTTP/1.1 keeps a slice of the last request line. Without this copy an idle connection would keep a whole read of
      * its socket, which is twice what the memory budget counts for the connection.
      */
-    private static SslTlsInbound inPieces(SslTlsInbound inbound) {
-        if (!(inbound instanceof SessionBytes read) || read.bytes().size() <= PIECE_BYTES) return inbound;
+    private static SslTlsInbound inPieces(SessionBytes read) {
+        if (read.bytes().size() <= PIECE_BYTES) return read;
         ByteString pieces = ByteString.emptyByteString();
         for (ByteString rest = read.bytes(); !rest.isEmpty(); rest = rest.drop(PIECE_BYTES))
             pieces = pieces.concat(

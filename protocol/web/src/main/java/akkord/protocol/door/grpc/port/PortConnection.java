@@ -39,6 +39,7 @@ public final class PortConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(PortConnection.class);
     private static final int REFUSALS_LOGGED_MAX = 10;
+    private static final int FEW_CALLS = 16;
 
     /** A paused connection also looks again after this time, since other connections may have released memory. */
     private static final long PAUSE_MILLIS_MAX = 100;
@@ -141,6 +142,12 @@ public final class PortConnection {
             kept.complete(null);
             return true;
         }
+    }
+
+    /** A connection with many open calls leaves the last eighth of their memory to the other connections. */
+    boolean mayHaveCall(long bytes) {
+        return exchanges.size() <= FEW_CALLS
+                || memory.held(Pool.CALLS) + bytes <= memory.limits().max(Pool.CALLS) / 8 * 7;
     }
 
     /** Counts the connection whether or not there is room. */
