@@ -375,7 +375,7 @@
     <profile>
       <id>soak</id>
       <properties>
-        <test>FiveNodesTest,CutLinkTest,FaultsInTurnTest#aLeaderThatWakesUpAfterALongSleepHasNothingMoreToSay,*SimulationTest,BitRotTest,MovedReplicasTest,ReplicatedTransactionsTest,LikePostgresTest</test>
+        <test>FiveNodesTest,CutLinkTest,FaultsInTurnTest#aLeaderThatWakesUpAfterALongSleepHasNothingMoreToSay,*SimulationTest,*MutationTest,BitRotTest,MovedReplicasTest,ReplicatedTransactionsTest,LikePostgresTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <test.tags.out/>
         <test.heap>3g</test.heap>
@@ -388,6 +388,7 @@
             <configuration>
               <systemPropertyVariables>
                 <akkord.faults.seconds>1800</akkord.faults.seconds>
+                <akkord.mutation.seeds>200000</akkord.mutation.seeds>
                 <akkord.sql.questions>3000</akkord.sql.questions>
                 <akkord.simulation.seeds>20000</akkord.simulation.seeds>
                 <akkord.groups.seeds>4000</akkord.groups.seeds>

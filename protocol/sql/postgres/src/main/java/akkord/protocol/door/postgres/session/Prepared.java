@@ -71,11 +71,14 @@ final class Prepared {
                             + oids.size());
         formats.checkFits(count);
         List<SqlParameter> parameters = new ArrayList<>();
+        long chars = 0;
         for (int i = 0; i < count; i++) {
             SqlParameter.Builder parameter = SqlParameter.newBuilder().setType(TypeOids.name(oids.get(i)));
             byte[] value = bind.value();
             if (value != null)
                 parameter.setText(formats.isBinary(i) ? BinaryValues.read(oids.get(i), value) : Request.utf8(value));
+            chars += parameter.getText().length();
+            BinaryValues.checkGrowth(chars, bind.size());
             parameters.add(parameter.build());
         }
         return parameters;

@@ -19,7 +19,18 @@ import org.jspecify.annotations.Nullable;
 /** Converts values between PostgreSQL's text and binary forms. */
 public final class BinaryValues {
 
+    /** A binary number of ten bytes can have 800 digits. All other values grow less than this factor as text. */
+    private static final int TEXT_GROWTH_MAX = 4;
+
+    private static final int SHORT_TEXT_CHARS_MAX = 1 << 20;
+
     private BinaryValues() {}
+
+    /** @throws SqlFailure if the text of parameters is out of proportion to the bytes in which they have arrived */
+    public static void checkGrowth(long textChars, int binaryBytes) {
+        if (textChars > SHORT_TEXT_CHARS_MAX + (long) TEXT_GROWTH_MAX * binaryBytes)
+            throw new SqlFailure(SqlState.PROGRAM_LIMIT_EXCEEDED, "the binary parameters are too large as text");
+    }
 
     /** The text form of a binary parameter. */
     public static String read(int oid, byte[] binary) {
@@ -102,9 +113,13 @@ public final class BinaryValues {
         // the lower bound
         in.skipBytes(dimensions * Integer.BYTES);
         List<@Nullable String> elements = new ArrayList<>();
+        long chars = 0;
         while (elements.size() < count) {
             int length = in.readInt();
-            elements.add(length == -1 ? null : readWhole(elementOid, in.readSlice(length)));
+            String element = length == -1 ? null : readWhole(elementOid, in.readSlice(length));
+            chars += element == null ? 0 : element.length();
+            checkGrowth(chars, in.capacity());
+            elements.add(element);
         }
         return ArrayText.format(elements);
     }
