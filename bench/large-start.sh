@@ -9,6 +9,8 @@ LARGE_OPEN_SECONDS=900
 large_start() {
   local topic begin label="$((LARGE_TOPICS * LARGE_TOPIC_PARTITIONS)) partitions, kill -9"
   local -x AKKORD_HEAP=$LARGE_HEAP
+  # this case fills more of its heap than a node allows by default
+  local NODE_SETTING="-Dakkord.memory.state-size-max=$LARGE_HEAP"
   build_kafka
   start_broker akkord
   for ((topic = 1; topic <= LARGE_TOPICS; topic++)); do

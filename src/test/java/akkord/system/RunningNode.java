@@ -212,7 +212,7 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** In how many lines, in all its lives. */
-    long timesLogged(String part) {
+    public long timesLogged(String part) {
         try (Stream<String> lines = Files.lines(log, StandardCharsets.UTF_8)) {
             return lines.filter(line -> line.contains(part)).count();
         } catch (IOException unexpected) {

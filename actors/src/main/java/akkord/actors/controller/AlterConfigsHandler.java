@@ -19,6 +19,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.group.GroupName;
+import akkord.protocol.memory.core.HeapSize;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
@@ -37,6 +38,9 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
 
     /** Stands for all nodes. */
     private static final int ALL_NODES = -1;
+
+    /** A topic may have about a dozen settings even if the nodes have no memory for more topics. */
+    private static final int SMALL_SETTINGS_BYTES_MAX = 2 << 10;
 
     private final ControllerRules rules;
 
@@ -94,6 +98,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         /** The groups of this request that had no settings before. */
         private int newGroups;
 
+        private @Nullable PartitionBudget budget;
+
         Request(ControllerState state, AlterConfigs command) {
             this.state = state;
             this.repeated = Outcomes.repeated(
@@ -127,6 +133,11 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             refuseIfInvalid(TieredTopics.validate(topic.config(), settings, rules.settings()));
             if (TieredTopics.isEnabled(settings) && !topic.isTiered())
                 refuseIfInvalid(Feature.TIERED_STORAGE.refusalAt(state.featureLevel()));
+            long bytes = HeapSize.of(settings);
+            if (bytes > SMALL_SETTINGS_BYTES_MAX && bytes > HeapSize.of(topic.config())) {
+                if (budget == null) budget = new PartitionBudget(rules, state);
+                budget.takeMemory(new MetadataSize().changeSettings(topic.config(), settings));
+            }
             if (!settings.equals(topic.config())) topics.put(name, settings);
             return topic;
         }

@@ -17,4 +17,16 @@ public record ControllerRules(
         BrokerSettings settings,
         ControllerLimits limits,
         Supplier<TopicId> topicIds,
-        LongSupplier seeds) {}
+        LongSupplier seeds,
+        NodeHeaps heaps) {
+
+    /** For nodes whose heaps are no limit. */
+    public ControllerRules(
+            int controllerNode,
+            BrokerSettings settings,
+            ControllerLimits limits,
+            Supplier<TopicId> topicIds,
+            LongSupplier seeds) {
+        this(controllerNode, settings, limits, topicIds, seeds, NodeHeaps.UNLIMITED);
+    }
+}

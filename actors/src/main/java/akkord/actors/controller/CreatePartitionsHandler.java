@@ -28,7 +28,7 @@ final class CreatePartitionsHandler implements CommandHandler<CreatePartitions, 
         Set<String> repeated = Outcomes.repeated(
                 command.topics().stream().map(MorePartitions::topic).toList());
         ReplicaPlacement placement = ReplicaPlacement.of(state, rules);
-        PartitionBudget budget = new PartitionBudget(rules.limits(), state.partitionCount());
+        PartitionBudget budget = new PartitionBudget(rules, state);
         Outcomes outcomes = new Outcomes(state);
         List<AddedPartitions> added = new ArrayList<>();
         for (MorePartitions more : command.topics()) {
@@ -87,6 +87,8 @@ final class CreatePartitionsHandler implements CommandHandler<CreatePartitions, 
                 .stream()
                         .map(nodes -> Leadership.first(nodes, live).withPinned(!assignment.isEmpty()))
                         .toList();
+        if (!PartitionBudget.isExempt(topic, more.total()))
+            budget.takeMemory(new MetadataSize().addPartitions(topic, partitions));
         return new AddedPartitions(topic.name(), partitions);
     }
 

@@ -76,7 +76,7 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
             if (command.topics().stream().anyMatch(topic -> TopicName.canCollide(topic.name())))
                 for (String name : state.topics().keySet()) namesByCollisionKey.put(TopicName.collisionKey(name), name);
             this.placement = ReplicaPlacement.of(state, rules);
-            this.budget = new PartitionBudget(rules.limits(), state.partitionCount());
+            this.budget = new PartitionBudget(rules, state);
         }
 
         TopicImage create(NewTopic topic) {
@@ -108,6 +108,8 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
             TopicImage image = new TopicImage(
                             topic.name(), rules.topicIds().get(), topic.internal(), topic.config(), partitions)
                     .withReplicasWanted(topic.replicasWanted());
+            if (!PartitionBudget.isExempt(image, partitions.size()))
+                budget.takeMemory(new MetadataSize().addTopic(image));
             namesByCollisionKey.put(TopicName.collisionKey(topic.name()), topic.name());
             created.add(image);
             return image;

@@ -3,20 +3,40 @@ package akkord.actors.controller;
 import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.memory.core.StateKind;
+import akkord.protocol.metadata.InternalTopics;
+import akkord.protocol.metadata.TopicImage;
+import java.util.HashMap;
+import java.util.Map;
 
-/** Counts a request's new partitions against the limits, so that a typo cannot fill the cluster. */
+/** Counts a request's new partitions against the limits and the nodes' memory, so that a typo cannot fill the cluster. */
 final class PartitionBudget {
 
+    private static final int EXEMPT_PARTITIONS_MAX = 64;
+
     private final ControllerLimits limits;
+    private final MetadataSize size;
+    private final Map<Integer, Long> bytesMax = new HashMap<>();
     private long inRequest;
     private long inCluster;
 
-    PartitionBudget(ControllerLimits limits, int inCluster) {
-        this.limits = limits;
-        this.inCluster = inCluster;
+    PartitionBudget(ControllerRules rules, ControllerState state) {
+        this.limits = rules.limits();
+        this.inCluster = state.partitionCount();
+        this.size = MetadataSize.of(state.topics().values());
+        for (int node : state.nodes().keySet()) bytesMax.put(node, rules.heaps().bytesMax(node, StateKind.TOPICS));
     }
 
-    /** @throws akkord.protocol.domain.RefusedException INVALID_PARTITIONS, and then nothing is taken */
+    /** @throws RefusedException if a node has no memory for so much more, and then nothing is taken */
+    void takeMemory(MetadataSize more) {
+        bytesMax.forEach((node, max) -> {
+            if (size.bytesOn(node) + more.bytesOn(node) > max) throw new RefusedException(StateKind.TOPICS.refusal());
+        });
+        size.add(more);
+    }
+
+    /** @throws RefusedException INVALID_PARTITIONS, and then nothing is taken */
     void take(String topic, int partitions) {
         if (inRequest + partitions > limits.partitionsPerRequestMax())
             throw refuse(
@@ -31,5 +51,10 @@ final class PartitionBudget {
                             + "; akkord.controller.partitions-max is the limit");
         inRequest += partitions;
         inCluster += partitions;
+    }
+
+    /** The few small topics that nodes create for themselves do not depend on the memory that clients have left. */
+    static boolean isExempt(TopicImage topic, int partitions) {
+        return InternalTopics.includes(topic) && partitions <= EXEMPT_PARTITIONS_MAX;
     }
 }

@@ -11,6 +11,7 @@ import akkord.protocol.controller.ControllerCommand.SecurityResults;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
@@ -36,10 +37,12 @@ import java.util.function.Consumer;
  * one event.
  */
 final class SecurityHandlers {
-    private final long bytesMax;
+    private final long configuredBytesMax;
+    private final NodeHeaps heaps;
 
     SecurityHandlers(ControllerRules rules) {
-        this.bytesMax = rules.limits().securityBytesMax();
+        this.heaps = rules.heaps();
+        this.configuredBytesMax = rules.limits().securityBytesMax();
     }
 
     Decision<SecurityResults> alterUsers(ControllerState state, AlterUsers command) {
@@ -121,18 +124,22 @@ final class SecurityHandlers {
     private Decision<SecurityResults> decide(
             ControllerState state, SecurityChange change, List<SecurityResult> results) {
         if (change.equals(SecurityChange.NONE)) return unchanged(state, results);
-        Optional<Refusal> why =
-                Feature.SECURITY.refusalAt(state.featureLevel()).or(() -> lackOfRoom(state.security(), change));
+        Optional<Refusal> why = Feature.SECURITY.refusalAt(state.featureLevel()).or(() -> lackOfRoom(state, change));
         if (why.isPresent())
             return unchanged(state, Collections.nCopies(results.size(), SecurityResult.refused(why.get())));
         return new Decision<>(new SecurityChanged(change), new SecurityResults(results, state.version() + 1, false));
     }
 
     /** A change that does not increase the size is accepted even above the limit, which may have been lowered. */
-    private Optional<Refusal> lackOfRoom(SecurityImage before, SecurityChange change) {
+    private Optional<Refusal> lackOfRoom(ControllerState state, SecurityChange change) {
+        long bytesMax = configuredBytesMax;
+        for (int node : state.nodes().keySet())
+            bytesMax = Math.min(bytesMax, heaps.bytesMax(node, StateKind.SECURITY) / MetadataSize.COPIES);
+        SecurityImage before = state.security();
         long bytes = before.estimatedBytes();
         if (bytes + change.estimatedBytes() <= bytesMax
                 || before.with(change).estimatedBytes() <= Math.max(bytes, bytesMax)) return Optional.empty();
+        if (bytesMax < configuredBytesMax) return Optional.of(StateKind.SECURITY.refusal());
         return Optional.of(new Refusal(
                 ErrorCode.POLICY_VIOLATION,
                 "users, ACLs and quotas would take more than " + bytesMax

@@ -15,6 +15,9 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.exchange.TopologyMessage.Command;
 import akkord.protocol.exchange.TopologyReply;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.StateAccount;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.metadata.MetadataImage;
 import com.typesafe.config.Config;
 import java.time.Duration;
@@ -46,6 +49,7 @@ public final class PersistentTopology implements Decider<TopologyEvent, Topology
     private final Self self;
     private final TopologyCore.Limits limits;
     private final Supplier<MetadataImage> image;
+    private final StateAccount memory;
     private boolean isRecovered;
     private boolean isTickScheduled;
 
@@ -53,6 +57,7 @@ public final class PersistentTopology implements Decider<TopologyEvent, Topology
         this.self = self;
         this.limits = limits;
         this.image = image;
+        this.memory = NodeMemory.state(self.actor().getSystem()).open(StateKind.EXCHANGES);
     }
 
     /** @param config the block {@code akkord.exchanges} */
@@ -107,6 +112,7 @@ public final class PersistentTopology implements Decider<TopologyEvent, Topology
 
     @Override
     public DecidedWrite<TopologyEvent> decide(TopologyCore core, List<?> messages) {
+        core.setBudget(memory.bytes() + memory.roomBytes());
         for (Object message : messages) {
             if (message instanceof Command command) core.handle(command.request(), command.replyTo()::tell);
             else if (message == Reminder.IDLE_CHECK) {
@@ -115,6 +121,7 @@ public final class PersistentTopology implements Decider<TopologyEvent, Topology
             }
         }
         TopologyCore.Decision decision = core.decide();
+        memory.set(core.heapBytes());
         return DecidedWrite.of(decision.events(), () -> afterWrite(decision))
                 .confirmedIf(!decision.replies().isEmpty());
     }
@@ -124,5 +131,10 @@ public final class PersistentTopology implements Decider<TopologyEvent, Topology
         if (!isTickScheduled)
             self.checkIdleIn(Duration.ofMillis(limits.leaseMillis()).dividedBy(TopologyCore.LEASE_TICKS));
         isTickScheduled = true;
+    }
+
+    @Override
+    public void stopped() {
+        memory.close();
     }
 }

@@ -10,11 +10,14 @@ import akkord.actors.group.core.GroupEffect;
 import akkord.actors.group.core.GroupEvent;
 import akkord.actors.group.core.GroupSnapshot;
 import akkord.actors.group.core.UnverifiedCommit;
+import akkord.protocol.domain.Refusal;
 import akkord.protocol.group.DirectoryCommand.Announce;
 import akkord.protocol.group.DirectoryCommand.Announced;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupPhase;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.share.ShareKey;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionReply.Joined;
@@ -51,6 +54,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     private final PendingWrite pending = new PendingWrite();
     private final UnansweredRequests<GroupCommand> unanswered = new UnansweredRequests<>(StopRefusals::refuse);
     private final GroupCommands commands;
+    private final GroupMemory memory;
 
     private boolean recovering = true;
     /** Whether the journal or the directory has an entry for the group. */
@@ -86,6 +90,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
                 context.metadata(),
                 context.configs());
         this.commands = new GroupCommands(core, pending, unanswered, context, this::forgetAnnounced);
+        this.memory = new GroupMemory(NodeMemory.state(self.actor().getSystem()).open(StateKind.GROUPS), core.size());
     }
 
     @Override
@@ -120,7 +125,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         boolean confirmed = false;
         if (now() >= heldUntilMillis) listedAs(core.listing());
         for (Object each : messages) {
-            if (each instanceof GroupCommand command) commands.take(command);
+            if (each instanceof GroupCommand command) take(command);
             else if (each instanceof Announced answer) onAnnounced(answer.listing());
             else if (each instanceof CommitVerified verified)
                 pending.add(core.verified(verified.commit(), verified.answer(), now()));
@@ -133,6 +138,20 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         if (deadline) onDeadline();
         if (idleCheck || (confirmed && awakeForMillis() <= 0)) onIdleCheck();
         return write(needsCurrentState);
+    }
+
+    private void take(GroupCommand command) {
+        Refusal noRoom = memory.admit(command, !isGone());
+        if (noRoom != null) StopRefusals.refuse(command, noRoom);
+        else commands.take(command);
+        if (command instanceof GroupCommand.Delete || command instanceof GroupCommand.DeleteOffsets) memory.measure();
+        else memory.measureIfGrown();
+    }
+
+    /** Commits that replace offsets are never refused. Without memory, their events must not pile up in the journal. */
+    @Override
+    public boolean callsForSnapshot(GroupEvent event) {
+        return event instanceof GroupEvent.OffsetsCommitted && memory.isReserveUsedUp();
     }
 
     private void onAnnounced(GroupListing listing) {
@@ -188,6 +207,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         boolean mayBeForgotten = core.listing().equals(announced) || neverExisted();
         long left = awakeForMillis();
         if (due.isEmpty() && mayBeForgotten && left <= 0) passivate.run();
+        else if (!isGone()) memory.measure();
         checkIdleIn(left);
         pending.add(due);
     }
@@ -195,7 +215,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
     /** The time until passivation if no request arrives; Long.MAX_VALUE while the group has members. */
     private long awakeForMillis() {
         if (!core.isIdle()) return Long.MAX_VALUE;
-        Duration patience = staysAwake
+        Duration patience = staysAwake && !memory.isScarce()
                 ? context.settings().passivateAfter()
                 : context.settings().passivateAfterRequest();
         return commands.lastAskedMillis() + patience.toMillis() - now();
@@ -240,6 +260,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
 
     @Override
     public void stopped() {
+        memory.release();
         giveHeld();
         unanswered.refuseAll();
     }
@@ -252,6 +273,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         long since = now() - context.settings().passivateAfter().toMillis();
         int wakings = context.wakings().woken(group, now(), since);
         staysAwake = wakings > context.settings().wakingsMax();
+        if (!isGone() || staysAwake) memory.measure();
         // recovery may have taken longer than the passivation timeout
         checkIdleIn(Math.max(1, awakeForMillis()));
         settle();

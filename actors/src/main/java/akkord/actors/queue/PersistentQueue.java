@@ -5,6 +5,7 @@ import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
 import akkord.actors.gather.Reminder;
 import akkord.actors.gather.Self;
+import akkord.actors.gather.TimerMemory;
 import akkord.actors.gather.UnansweredRequests;
 import akkord.actors.queue.core.QueueCore;
 import akkord.actors.queue.core.QueueDecision;
@@ -44,6 +45,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
     private final QueueContext context;
     private final TopicId queue;
     private final Runnable passivate;
+    private final TimerMemory timers;
     private final QueueCore core;
     private final UnansweredRequests<KeeperCommand> unanswered = new UnansweredRequests<>(PersistentQueue::refuse);
 
@@ -62,6 +64,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         this.context = context;
         this.queue = queue;
         this.passivate = passivate;
+        this.timers = new TimerMemory(self);
         this.core = new QueueCore(context.settings().limits(), this::hasProcessEnded, now());
     }
 
@@ -113,11 +116,13 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
 
     @Override
     public void stopped() {
+        timers.release();
         unanswered.refuseAll();
     }
 
     @Override
     public DecidedWrite<QueueEvent> decide(QueueCore state, List<?> messages) {
+        core.setRoomForTimers(timers.hasRoomBeside(core.timerCount()));
         if (config == null) configure();
         boolean confirms = false;
         for (Object message : messages) {

@@ -6,11 +6,15 @@ import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
 import akkord.actors.gather.Gatherer;
 import akkord.actors.gather.Journaled;
+import akkord.actors.gather.Self;
 import akkord.actors.schema.core.RegistryCore;
 import akkord.actors.schema.core.RegistryEvent;
 import akkord.actors.schema.core.RegistryLimits;
 import akkord.actors.schema.core.RegistrySnapshot;
 import akkord.actors.schema.core.RegistryState;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.StateAccount;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.schema.SchemaError;
 import akkord.protocol.schema.SchemaMessage.Command;
 import akkord.protocol.schema.SchemaReply;
@@ -37,9 +41,11 @@ public final class PersistentRegistry implements Decider<RegistryEvent, Registry
 
     private final RegistryLimits limits;
     private final Consumer<RegistryMetrics> metrics;
+    private final StateAccount memory;
     private boolean isRecovered;
 
-    private PersistentRegistry(RegistryLimits limits, Consumer<RegistryMetrics> metrics) {
+    private PersistentRegistry(Self self, RegistryLimits limits, Consumer<RegistryMetrics> metrics) {
+        this.memory = NodeMemory.state(self.actor().getSystem()).open(StateKind.SCHEMAS);
         this.limits = limits;
         this.metrics = metrics;
     }
@@ -58,7 +64,7 @@ public final class PersistentRegistry implements Decider<RegistryEvent, Registry
                 new Gatherer.Kinds<>(Command.class, Set.of(), null),
                 new Gatherer.Bounds(config.getInt("waiting-max"), COMMANDS_PER_WRITE_MAX, Duration.ZERO),
                 command -> command.replyTo().tell(NOT_NOW),
-                self -> new PersistentRegistry(limits, metrics));
+                self -> new PersistentRegistry(self, limits, metrics));
     }
 
     @Override
@@ -90,16 +96,22 @@ public final class PersistentRegistry implements Decider<RegistryEvent, Registry
 
     @Override
     public DecidedWrite<RegistryEvent> decide(RegistryState state, List<?> messages) {
-        RegistryCore core = new RegistryCore(state, limits);
+        long bytesMax = Math.min(limits.heapBytesMax(), memory.bytes() + memory.roomBytes());
+        RegistryCore core = new RegistryCore(state, new RegistryLimits(bytesMax, limits.versionsMax()));
         List<Runnable> replies = new ArrayList<>();
         for (Object message : messages) {
             if (!(message instanceof Command command)) continue;
             SchemaReply reply = core.handle(command.request());
             replies.add(() -> command.replyTo().tell(reply));
         }
-        metrics.accept(new RegistryMetrics(
-                state.schemaCount(), state.subjectCount(), state.heapBytes(), limits.heapBytesMax()));
+        memory.set(state.heapBytes());
+        metrics.accept(new RegistryMetrics(state.schemaCount(), state.subjectCount(), state.heapBytes(), bytesMax));
         return DecidedWrite.of(core.events(), () -> replies.forEach(Runnable::run))
                 .confirmedIf(true);
+    }
+
+    @Override
+    public void stopped() {
+        memory.close();
     }
 }

@@ -5,6 +5,7 @@ import akkord.actors.gather.DecidedWrite;
 import akkord.actors.gather.Decider;
 import akkord.actors.gather.Reminder;
 import akkord.actors.gather.Self;
+import akkord.actors.gather.TimerMemory;
 import akkord.actors.gather.UnansweredRequests;
 import akkord.actors.share.core.ShareCore;
 import akkord.actors.share.core.ShareEffect;
@@ -37,6 +38,7 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
     private final ShareContext context;
     private final ShareKey key;
     private final Runnable passivate;
+    private final TimerMemory timers;
     private final ShareCore core;
     private final PendingShareWrite unwritten = new PendingShareWrite();
     private final UnansweredRequests<ShareCommand> unanswered = new UnansweredRequests<>(KeeperStopRefusals::refuse);
@@ -58,6 +60,7 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
         this.context = context;
         this.key = key;
         this.passivate = passivate;
+        this.timers = new TimerMemory(self);
         this.limits = context.limits().apply(key);
         this.core = new ShareCore(() -> limits);
         this.commands = new ShareCommands(core, unanswered, context.clock());
@@ -116,11 +119,13 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
 
     @Override
     public void stopped() {
+        timers.release();
         unanswered.refuseAll();
     }
 
     @Override
     public DecidedWrite<ShareEvent> decide(ShareCore state, List<?> messages) {
+        core.setRoomForTimers(timers.hasRoomBeside(core.timerCount()));
         limits = context.limits().apply(key);
         boolean idleCheck = false;
         for (Object each : messages) {

@@ -10,6 +10,9 @@ import akkord.actors.transaction.core.TransactionCore;
 import akkord.actors.transaction.core.TransactionEffect;
 import akkord.actors.transaction.core.TransactionEvent;
 import akkord.actors.transaction.core.TransactionState;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.transaction.MarkersAnswered;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionDirectoryCommand.Announce;
@@ -39,6 +42,7 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
     private final UnansweredRequests<TransactionCommand> unanswered =
             new UnansweredRequests<>(CoordinatorStopRefusals::refuse);
     private final TransactionCommands commands;
+    private final TransactionMemory memory;
     private boolean recovering = true;
     /** Whether the journal has events or a snapshot of this id. */
     private boolean stored;
@@ -60,6 +64,8 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
         this.passivate = passivate;
         this.core = new TransactionCore(transactionalId, context.limits());
         this.commands = new TransactionCommands(core, unanswered, context);
+        this.memory = new TransactionMemory(
+                NodeMemory.state(self.actor().getSystem()).open(StateKind.TRANSACTIONS), transactionalId);
     }
 
     @Override
@@ -93,6 +99,12 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
         checkIdleLater();
     }
 
+    /** Without memory, the events of past transactions must not pile up in the journal. */
+    @Override
+    public boolean callsForSnapshot(TransactionEvent event) {
+        return core.isAtRest() && core.state().phase() != TransactionPhase.DEAD && memory.isFull();
+    }
+
     @Override
     public boolean hasEnded() {
         return stored && core.state().phase() == TransactionPhase.DEAD;
@@ -104,6 +116,7 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
      */
     @Override
     public void stopped() {
+        memory.release();
         unanswered.refuseAll();
         if (!handedOver && (recovering || !core.isAtRest())) context.wakeLater().accept(transactionalId);
     }
@@ -127,7 +140,12 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
     }
 
     private List<TransactionEffect> take(Object message) {
-        if (message instanceof TransactionCommand command) return commands.take(command);
+        if (message instanceof TransactionCommand command) {
+            Refusal noRoom = memory.admit(command, core.state());
+            if (noRoom == null) return commands.take(command);
+            CoordinatorStopRefusals.refuse(command, noRoom);
+            return List.of();
+        }
         if (message instanceof MarkersAnswered answer)
             return core.markersAnswered(
                     answer.transaction(), answer.partitions(), answer.groups(), answer.why(), now());
@@ -175,6 +193,7 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
             else if (effect instanceof TransactionEffect.Tell tell)
                 context.events().tell(tell.kind(), tell.message(), tell.details());
         }
+        memory.count(core.state());
         self.wakeBy(core.nextDeadlineMillis(), now());
         if (isQuiet() && core.isResting()) passivate.run();
     }
@@ -198,11 +217,11 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
 
     private boolean isQuiet() {
         return now() - commands.lastAskedMillis()
-                >= context.settings().passivateAfter().toMillis();
+                >= memory.passivateAfter(context.settings().passivateAfter()).toMillis();
     }
 
     private void checkIdleLater() {
-        self.checkIdleIn(context.settings().passivateAfter());
+        self.checkIdleIn(memory.passivateAfter(context.settings().passivateAfter()));
     }
 
     private long now() {

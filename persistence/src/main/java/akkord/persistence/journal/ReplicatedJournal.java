@@ -48,7 +48,7 @@ public final class ReplicatedJournal implements Extension {
     private boolean started;
     private boolean stopped;
     private @Nullable PeerCalls peers;
-    private @Nullable OpenJournal serving;
+    private volatile @Nullable OpenJournal serving;
     /** Set while this node's own files cannot be written, if there are other voters. */
     private @Nullable RemoteJournal remote;
 
@@ -382,6 +382,13 @@ public final class ReplicatedJournal implements Extension {
      */
     public boolean eventsOutweighSnapshot(String persistenceId, long bytesMin) {
         return state().eventsOutweighSnapshot(persistenceId, bytesMin);
+    }
+
+    /** See {@link JournalState#heapBytes}; 0 while the local journal is not running. */
+    public long heapBytes(String type) {
+        // without the lock, because event loops ask
+        OpenJournal now = serving;
+        return now == null ? 0 : now.state().heapBytes(type);
     }
 
     /** See {@link JournalState#hasNoHistory}; false while the local journal is not running. */

@@ -1,5 +1,6 @@
 package akkord.persistence.log;
 
+import akkord.protocol.memory.StateBudget;
 import com.typesafe.config.Config;
 
 /**
@@ -7,8 +8,13 @@ import com.typesafe.config.Config;
  *
  * @param openFilesMax the most idle files that stay open
  * @param producersMax the most idempotent producers that one log remembers
+ * @param state counts the producers of all logs
  */
-public record LogBounds(int openFilesMax, int producersMax) {
+public record LogBounds(int openFilesMax, int producersMax, StateBudget state) {
+
+    public LogBounds(int openFilesMax, int producersMax) {
+        this(openFilesMax, producersMax, StateBudget.unlimited());
+    }
 
     /** @param config the whole configuration of the node */
     public static LogBounds from(Config config) {

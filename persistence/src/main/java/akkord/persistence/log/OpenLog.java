@@ -62,10 +62,14 @@ final class OpenLog {
         this.epochs = EpochRecovery.recover(folder, state, recovery, resources.force());
         long flushedOffset = point == null ? state.logStartOffset() : Math.min(point.offset(), state.logEndOffset());
         this.flushed = new FlushProgress(resources.force(), folder, flushedOffset);
-        this.producers =
-                new ProducerStates(folder, resources.clock(), resources.bounds().producersMax());
+        this.producers = new ProducerStates(folder, resources.clock(), resources.bounds());
         this.reader = new SegmentReader(this::state, resources.batchTimes(), epochs);
-        producers.recover(state, reader);
+        try {
+            producers.recover(state, reader);
+        } catch (IOException | RuntimeException failed) {
+            producers.table().release();
+            throw failed;
+        }
     }
 
     LogState state() {
@@ -139,6 +143,7 @@ final class OpenLog {
     synchronized void release() {
         closed = true;
         onRelease.run();
+        producers.table().release();
         reader.close();
         for (Segment segment : state.segments()) segment.releaseFiles();
     }

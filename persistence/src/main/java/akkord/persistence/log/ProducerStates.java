@@ -37,10 +37,10 @@ final class ProducerStates {
     /** The offset of the newest valid snapshot; -1 if there is none. */
     private long snapshotOffset = -1;
 
-    ProducerStates(Path folder, Clock clock, int producersMax) {
+    ProducerStates(Path folder, Clock clock, LogBounds bounds) {
         this.folder = folder;
         this.clock = clock;
-        this.table = new ProducerTable(producersMax);
+        this.table = new ProducerTable(bounds.producersMax(), bounds.state());
     }
 
     ProducerTable table() {

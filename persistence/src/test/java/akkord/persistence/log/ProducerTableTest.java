@@ -11,6 +11,9 @@ import akkord.persistence.log.producers.ProducerVerdict.Fits;
 import akkord.persistence.log.producers.ProducerVerdict.Refused;
 import akkord.persistence.log.producers.ProducerVerdict.Repeated;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.memory.StateBudget;
+import akkord.protocol.memory.core.StateKind;
+import akkord.protocol.memory.core.StateLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -206,5 +209,26 @@ final class ProducerTableTest {
 
     private static ErrorCode code(ProducerVerdict verdict) {
         return ((Refused) verdict).code();
+    }
+
+    @Test
+    void withoutMemoryANewProducerReplacesOnlyOneThatNoLongerRetries() {
+        StateBudget budget = new StateBudget(new StateLimits(100_000, StateLimits.UNLIMITED));
+        ProducerTable full = new ProducerTable(10_000, budget);
+        int id = 0;
+        while (id < 1_000 && full.stage(batch(id, 1, id, 0, 0), 0) == Fits.FITS) id++;
+        full.commit();
+        assertThat(code(full.stage(batch(id, 1, id, 0, 0), 299_000))).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(full.stage(batch(id, 1, 0, 0, 0), 299_000)).isInstanceOf(Repeated.class);
+
+        ProducerTable other = new ProducerTable(10_000, budget);
+        for (int few = 0; few < 5; few++)
+            assertThat(other.stage(batch(few, 1, few, 0, 0), 0)).isEqualTo(Fits.FITS);
+
+        assertThat(full.stage(batch(id, 1, id, 0, 0), 300_000)).isEqualTo(Fits.FITS);
+        assertThat(full.entries()).hasSize(id);
+        full.release();
+        other.release();
+        assertThat(budget.heldBytes(StateKind.PRODUCERS)).isZero();
     }
 }

@@ -319,8 +319,17 @@ public sealed interface ControllerCommand extends ControllerMessage {
     record AlterMirroredTopics(String mirror, List<MirrorStep> steps, ActorRef<TopicResults> replyTo)
             implements Question<TopicResults> {}
 
-    /** Subscribes to {@link MetadataUpdate}s, beginning with the whole image. */
-    record Subscribe(int nodeId, ActorRef<MetadataUpdate> subscriber) implements ControllerCommand {}
+    /**
+     * Subscribes to {@link MetadataUpdate}s, beginning with the whole image.
+     *
+     * @param stateBytesMax the node's heap for what clients create; 0 from releases before 0.4.0
+     */
+    record Subscribe(int nodeId, ActorRef<MetadataUpdate> subscriber, long stateBytesMax) implements ControllerCommand {
+
+        public Subscribe(int nodeId, ActorRef<MetadataUpdate> subscriber) {
+            this(nodeId, subscriber, 0);
+        }
+    }
 
     /** One result for each item of the request, in order. */
     record TopicResults(List<TopicResult> results) implements ControllerMessage {}

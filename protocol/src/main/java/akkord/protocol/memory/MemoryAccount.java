@@ -28,7 +28,7 @@ public final class MemoryAccount implements AutoCloseable {
     /** Guarded by the ledger. */
     private @Nullable Waiter waiter;
 
-    private record Waiter(long bytes, CompletableFuture<Long> granted) {}
+    record Waiter(long bytes, CompletableFuture<Long> granted) {}
 
     MemoryAccount(MemoryBudget budget, Pool pool, Runnable onEvicted) {
         this.budget = budget;
@@ -60,7 +60,7 @@ public final class MemoryAccount implements AutoCloseable {
         }
         for (Waiter next : granted) {
             if (next.equals(own)) own.granted().complete(own.bytes());
-            else resume(next);
+            else budget.resume(next);
         }
         return own.granted();
     }
@@ -85,7 +85,7 @@ public final class MemoryAccount implements AutoCloseable {
         synchronized (ledger) {
             granted = waiters(ledger.add(holder, bytes));
         }
-        granted.forEach(this::resume);
+        granted.forEach(budget::resume);
     }
 
     public void release(long bytes) {
@@ -98,7 +98,7 @@ public final class MemoryAccount implements AutoCloseable {
         synchronized (ledger) {
             granted = waiters(ledger.add(holder, bytes - holder.bytes()));
         }
-        granted.forEach(this::resume);
+        granted.forEach(budget::resume);
     }
 
     /** The memory is now held until the client sends or reads. If it stalls while others wait, the account is evicted. */
@@ -127,7 +127,7 @@ public final class MemoryAccount implements AutoCloseable {
             waiter = null;
             granted = waiters(ledger.close(holder));
         }
-        granted.forEach(this::resume);
+        granted.forEach(budget::resume);
         if (cancelled != null) budget.executor.execute(() -> cancelled.granted().completeExceptionally(refusal()));
     }
 
@@ -143,7 +143,7 @@ public final class MemoryAccount implements AutoCloseable {
         }
     }
 
-    private static List<Waiter> waiters(List<MemoryAccount> granted) {
+    static List<Waiter> waiters(List<MemoryAccount> granted) {
         if (granted.isEmpty()) return List.of();
         List<Waiter> waiters = new ArrayList<>(granted.size());
         for (MemoryAccount account : granted) waiters.add(account.takeWaiter());
@@ -154,10 +154,5 @@ public final class MemoryAccount implements AutoCloseable {
         Waiter taken = Objects.requireNonNull(waiter);
         waiter = null;
         return taken;
-    }
-
-    /** Not on the releasing thread, which may be an event loop or hold a lock. */
-    private void resume(Waiter next) {
-        budget.executor.execute(() -> next.granted().complete(next.bytes()));
     }
 }

@@ -1,6 +1,7 @@
 package akkord.protocol.memory;
 
 import akka.actor.typed.Extension;
+import akkord.protocol.memory.core.Area;
 import akkord.protocol.memory.core.MemoryLedger;
 import akkord.protocol.memory.core.MemoryLimits;
 import akkord.protocol.memory.core.Pool;
@@ -14,6 +15,7 @@ public final class MemoryBudget implements Extension {
     /** Guarded by its own monitor, which is never held while other code is called. */
     final MemoryLedger<MemoryAccount> ledger;
 
+    final StateBudget state;
     final Executor executor;
     final LongSupplier nanoTime;
     /** Every client may hold so much, and asking for it takes no lock. */
@@ -23,6 +25,11 @@ public final class MemoryBudget implements Extension {
 
     /** @param executor continues the requests that have waited */
     public MemoryBudget(MemoryLimits limits, Executor executor, LongSupplier nanoTime) {
+        this(limits, executor, nanoTime, StateBudget.unlimited());
+    }
+
+    MemoryBudget(MemoryLimits limits, Executor executor, LongSupplier nanoTime, StateBudget state) {
+        this.state = state;
         this.limits = limits;
         this.ledger = new MemoryLedger<>(limits);
         this.executor = executor;
@@ -83,5 +90,24 @@ public final class MemoryBudget implements Extension {
             victims = ledger.evictions(nanoTime.getAsLong());
         }
         victims.forEach(MemoryAccount::evict);
+    }
+
+    /** Tells each of the two budgets what the other holds, because both cannot be full in one heap. */
+    void shareHeapWithState() {
+        long held;
+        synchronized (ledger) {
+            held = ledger.held(Area.HEAP);
+        }
+        long left = state.shareWithClients(held);
+        List<MemoryAccount.Waiter> granted;
+        synchronized (ledger) {
+            granted = MemoryAccount.waiters(ledger.limitHeap(left));
+        }
+        granted.forEach(this::resume);
+    }
+
+    /** Not on the releasing thread, which may be an event loop or hold a lock. */
+    void resume(MemoryAccount.Waiter next) {
+        executor.execute(() -> next.granted().complete(next.bytes()));
     }
 }

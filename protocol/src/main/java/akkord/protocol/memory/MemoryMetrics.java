@@ -2,6 +2,7 @@ package akkord.protocol.memory;
 
 import akkord.protocol.memory.core.Area;
 import akkord.protocol.memory.core.MemoryLedger.Usage;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.metrics.Family;
 import akkord.protocol.metrics.Metric;
 import akkord.protocol.metrics.Metric.Kind;
@@ -22,11 +23,18 @@ public record MemoryMetrics(MemoryBudget budget) implements Reporter {
     private static final Metric EVICTIONS =
             ofPool(Kind.COUNTER, "akkord_memory_evictions_total", "Stalled clients that were disconnected.");
 
+    private static final Metric STATE = Metric.named(
+            Kind.GAUGE, "akkord_memory_state_bytes", "The estimated heap of what clients have created.", "kind");
+    private static final Metric STATE_MAX = Metric.named(
+            Kind.GAUGE, "akkord_memory_state_max_bytes", "The heap above which clients can create no more.", "kind");
+
     @Override
     public List<Family> report() {
         List<Usage> pools = budget.usage();
         return List.of(
                 BUDGET.over(List.of(Area.values()), area -> List.of(label(area)), budget.limits()::capacity),
+                STATE.over(List.of(StateKind.values()), kind -> List.of(label(kind)), budget.state::heldBytes),
+                STATE_MAX.over(List.of(StateKind.values()), kind -> List.of(label(kind)), budget.state::bytesMax),
                 HELD.over(pools, MemoryMetrics::labels, Usage::heldBytes),
                 WAITING.over(pools, MemoryMetrics::labels, Usage::waiting),
                 REFUSALS.over(pools, MemoryMetrics::labels, Usage::refusals),

@@ -1,5 +1,6 @@
 package akkord.protocol.memory;
 
+import akka.actor.setup.Setup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.ExtensionId;
 import akkord.protocol.memory.core.MemoryLimits;
@@ -12,7 +13,7 @@ import java.time.Duration;
 public final class NodeMemory extends ExtensionId<MemoryBudget> {
 
     private static final NodeMemory ID = new NodeMemory();
-    private static final Duration EVICTION_INTERVAL = Duration.ofMillis(500);
+    private static final Duration UPKEEP_INTERVAL = Duration.ofMillis(500);
 
     private NodeMemory() {}
 
@@ -20,15 +21,37 @@ public final class NodeMemory extends ExtensionId<MemoryBudget> {
         return ID.apply(system);
     }
 
+    /** The node's budget for what clients have created. */
+    public static StateBudget state(ActorSystem<?> system) {
+        return of(system).state;
+    }
+
+    /** Gives an actor system the state budget of a node that has begun to open its logs. Without it the system makes its own. */
+    public static final class StateSetup extends Setup {
+
+        private final StateBudget state;
+
+        public StateSetup(StateBudget state) {
+            this.state = state;
+        }
+    }
+
     @Override
     public MemoryBudget createExtension(ActorSystem<?> system) {
         MemoryBudget budget = new MemoryBudget(
                 limits(system.settings().config().getConfig("akkord.memory")),
                 system.executionContext(),
-                System::nanoTime);
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        EVICTION_INTERVAL, EVICTION_INTERVAL, budget::evictStalled, system.executionContext());
+                System::nanoTime,
+                system.settings()
+                        .setup()
+                        .get(StateSetup.class)
+                        .map(setup -> setup.state)
+                        .orElseGet(() -> StateBudget.from(system.settings().config())));
+        Runnable upkeep = () -> {
+            budget.shareHeapWithState();
+            budget.evictStalled();
+        };
+        system.scheduler().scheduleWithFixedDelay(UPKEEP_INTERVAL, UPKEEP_INTERVAL, upkeep, system.executionContext());
         return budget;
     }
 

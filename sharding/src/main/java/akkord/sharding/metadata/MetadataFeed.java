@@ -9,6 +9,7 @@ import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.MetadataUpdate;
 import akkord.protocol.controller.UpdatePacking;
 import akkord.protocol.controller.UpdateParts;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataImage;
 import java.time.Duration;
 import java.util.Optional;
@@ -117,7 +118,8 @@ public final class MetadataFeed {
     }
 
     private Behavior<Command> subscribe() {
-        if (controller != null) controller.tell(new ControllerCommand.Subscribe(nodeId, updates));
+        long stateBytesMax = NodeMemory.state(context.getSystem()).limits().bytesMax();
+        if (controller != null) controller.tell(new ControllerCommand.Subscribe(nodeId, updates, stateBytesMax));
         timers.startSingleTimer(Tick.SUBSCRIBE, pause);
         pause = pause.compareTo(subscribeRetry.multipliedBy(PAUSE_FACTOR_MAX)) < 0 ? pause.multipliedBy(2) : pause;
         return Behaviors.same();

@@ -8,6 +8,7 @@ import akkord.persistence.log.file.DiskRate;
 import akkord.protocol.codec.RecordTimes;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.memory.StateBudget;
 import akkord.sharding.data.DataFolders;
 import akkord.sharding.data.LastProcess;
 import akkord.sharding.data.RecordFolder;
@@ -32,12 +33,12 @@ final class FolderPlane {
     private FolderPlane() {}
 
     /** @throws StartFailedException if the node's main folder is unusable; the others are optional */
-    static NodeLogs open(DataFolders data, Config effective, LiveSettings live, Clock clock) {
+    static NodeLogs open(DataFolders data, Config effective, LiveSettings live, StateBudget state, Clock clock) {
         LastProcess last = LastProcess.read(data.path());
         PageCache pageCache = last != null && last.logsWholeOnThisBoot() ? PageCache.KEPT : PageCache.MAY_BE_LOST;
         LogBounds all = LogBounds.from(effective);
         int folders = 1 + data.further().size();
-        LogBounds bounds = new LogBounds(Math.max(1, all.openFilesMax() / folders), all.producersMax());
+        LogBounds bounds = new LogBounds(Math.max(1, all.openFilesMax() / folders), all.producersMax(), state);
         try {
             LogEnvironment own =
                     LogEnvironment.open(data.path(), bounds, RecordTimes::firstAtOrAfter, clock, pageCache);

@@ -12,6 +12,7 @@ import akkord.actors.partition.replication.Replication;
 import akkord.actors.partition.storage.SegmentLogs;
 import akkord.persistence.folders.NodeLogs;
 import akkord.persistence.journal.JournalUnavailableException;
+import akkord.persistence.journal.ReplicatedJournal;
 import akkord.persistence.log.KeyFilters;
 import akkord.persistence.store.ObjectStore;
 import akkord.protocol.config.BrokerSettings;
@@ -21,6 +22,7 @@ import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.memory.MemoryMetrics;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.StateBudget;
 import akkord.protocol.metadata.CatchUp;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
@@ -47,6 +49,7 @@ import akkord.sharding.live.LiveQuerySharding;
 import akkord.sharding.membership.AkkaConnections;
 import akkord.sharding.membership.ClusterLostException;
 import akkord.sharding.metadata.ImageCache;
+import akkord.sharding.metadata.ReplicatedState;
 import akkord.sharding.metadata.ServingCheck;
 import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.schema.RegistryLink;
@@ -55,6 +58,7 @@ import akkord.sharding.settings.NodeSettings;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -93,6 +97,7 @@ final class NodeStart {
     private final BrokerSettings broker;
     private final LiveSettings live;
     private final Config effective;
+    private final StateBudget state;
     private final Clock clock;
     private final List<DoorRow> moreDoors;
     private @Nullable DataFolders folders;
@@ -119,6 +124,7 @@ final class NodeStart {
         this.broker = broker;
         this.live = new LiveSettings(settings.nodeId(), broker);
         this.effective = effective;
+        this.state = StateBudget.from(effective);
         this.clock = clock;
     }
 
@@ -190,12 +196,13 @@ final class NodeStart {
 
     private Node start() {
         Checked checked = check();
-        CompletableFuture<NodeLogs> logs =
-                CompletableFuture.supplyAsync(() -> FolderPlane.open(checked.data(), effective, live, clock), BESIDE);
+        CompletableFuture<NodeLogs> logs = CompletableFuture.supplyAsync(
+                () -> FolderPlane.open(checked.data(), effective, live, state, clock), BESIDE);
         unowned = logs;
         Planes planes = startPlanes(checked, startActorSystem(checked), logs);
         Doors doors = prepareDoors(checked, planes);
         MetadataImage image = register(checked, planes);
+        countReplicatedState(checked.cache(), planes.actors());
         AtomicBoolean portsOpen = new AtomicBoolean();
         startCoordinators(checked, planes, image, portsOpen::get);
         openPartitions(checked, planes, image);
@@ -413,6 +420,15 @@ final class NodeStart {
         return image;
     }
 
+    private void countReplicatedState(ImageCache cache, ActorSystem<?> actors) {
+        ReplicatedState copies =
+                new ReplicatedState(settings.nodeId(), cache, ReplicatedJournal.get(actors)::heapBytes);
+        state.countReplicated(copies);
+        actors.scheduler()
+                .scheduleWithFixedDelay(
+                        Duration.ZERO, ReplicatedState.REFRESH_INTERVAL, copies::refresh, actors.executionContext());
+    }
+
     /** Does not wait for the doors: opening the logs may take long, and other nodes may need this one to locate groups. */
     private static void startCoordinators(
             Checked checked, Planes planes, MetadataImage image, BooleanSupplier portsOpen) {
@@ -555,7 +571,8 @@ final class NodeStart {
             return ActorSystem.create(
                     Behaviors.empty(),
                     SYSTEM_NAME,
-                    PortSecurity.akkaSetup(security, setup, AkkaConfig.of(settings, addresses, effective)));
+                    PortSecurity.akkaSetup(security, setup, AkkaConfig.of(settings, addresses, effective))
+                            .and(new NodeMemory.StateSetup(state)));
         } catch (RuntimeException e) {
             throw new StartFailedException("the actor system did not start: " + e.getMessage(), e);
         }

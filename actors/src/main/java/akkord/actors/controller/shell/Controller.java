@@ -31,6 +31,7 @@ import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.controller.MetadataUpdate;
 import akkord.protocol.controller.UpdatePacking;
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.time.SteadyTime;
 import com.typesafe.config.Config;
 import java.security.SecureRandom;
@@ -60,6 +61,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
     private final ControllerCore core;
     private final DecisionEvents decisionEvents;
     private final Subscribers subscribers;
+    private final ReportedHeaps heaps;
     private final int nodeId;
     private final Map<Class<?>, Row<?, ?>> rows = new HashMap<>();
     private boolean begun;
@@ -69,9 +71,10 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
         this.subscribers = new Subscribers(new UpdatePacking(actor.getSystem()));
         this.nodeId = context.nodeId();
         this.decisionEvents = new DecisionEvents(context.events(), SteadyTime::millis);
+        this.heaps = new ReportedHeaps(nodeId, NodeMemory.state(actor.getSystem()));
         SecureRandom random = new SecureRandom();
         this.core = new ControllerCore(new ControllerRules(
-                nodeId, context.settings(), ControllerLimits.from(config), TopicId::random, random::nextLong));
+                nodeId, context.settings(), ControllerLimits.from(config), TopicId::random, random::nextLong, heaps));
         core.table().forEach(row -> rows.put(row.kind(), row));
         schedulePreferredElections(self, context);
     }
@@ -133,6 +136,7 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
 
     private void decide(ControllerCommand command, CommandBatch batch) {
         if (command instanceof Subscribe subscribe) {
+            heaps.report(subscribe.nodeId(), subscribe.stateBytesMax());
             ControllerState state = batch.state;
             batch.notifications.add(() -> subscribe(subscribe, state));
             return;

@@ -11,6 +11,7 @@ import akkord.protocol.exchange.TopologyReply;
 import akkord.protocol.exchange.TopologyRequest;
 import akkord.protocol.exchange.TopologyRequest.Follow;
 import akkord.protocol.exchange.TopologyRules;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import java.util.ArrayDeque;
@@ -56,6 +57,7 @@ public final class TopologyCore {
     }
 
     private final Limits limits;
+    private long budgetBytes = Long.MAX_VALUE;
     private final LongSupplier logIds;
     private final Topology topology = new Topology(new Topology.Listener() {});
     private final Map<String, Follower> followers = new LinkedHashMap<>();
@@ -168,12 +170,23 @@ public final class TopologyCore {
         }
     }
 
+    public long heapBytes() {
+        return topology.heapBytes();
+    }
+
+    /** Sets how large the node's state budget lets {@link #heapBytes} become. */
+    public void setBudget(long bytes) {
+        budgetBytes = bytes;
+    }
+
     private void checkRoom(TopologyChange change) {
         if (topology.heapBytes() + Topology.heapBytes(change) > limits.heapBytesMax())
             throw new RefusedException(
                     ErrorCode.POLICY_VIOLATION,
                     "exchanges and bindings take " + topology.heapBytes()
                             + " bytes on each node, which is the limit (akkord.exchanges.heap-size-max)");
+        if (topology.heapBytes() + Topology.heapBytes(change) > budgetBytes)
+            throw new RefusedException(StateKind.EXCHANGES.refusal());
     }
 
     private void answer(Poll poll) {

@@ -358,4 +358,8 @@ public final class GroupCore {
         return new GroupListing(
                 group, state.protocolType(), state.exists() ? state.phase() : GroupPhase.DEAD, state.type());
     }
+
+    public GroupSize size() {
+        return new GroupSize(state, metadata);
+    }
 }

@@ -160,6 +160,10 @@ final class Roster {
         return pending.size();
     }
 
+    Collection<String> expectedIds() {
+        return pending.keySet();
+    }
+
     boolean expectsAny() {
         return !pending.isEmpty();
     }

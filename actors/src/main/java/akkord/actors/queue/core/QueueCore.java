@@ -54,6 +54,8 @@ public final class QueueCore {
     /** A client has closed the last consumer of an auto-delete queue. */
     private boolean isAbandoned;
 
+    private boolean hasRoomForTimers = true;
+
     private record CatchingUp(long end, Consumer<KeeperReply> to) {}
 
     /** @param hasEnded whether a node's process is known to be over, so that its consumers need no lease */
@@ -329,8 +331,17 @@ public final class QueueCore {
         return state.backlog().readyCount() + state.backlog().delayedCount();
     }
 
+    public long timerCount() {
+        return state.backlog().timerCount();
+    }
+
+    /** Without room in the node's memory, the keeper acts as at its own limit of timers. */
+    public void setRoomForTimers(boolean hasRoom) {
+        hasRoomForTimers = hasRoom;
+    }
+
     private boolean isFull() {
-        return state.backlog().timerCount() >= limits.timersMax();
+        return !hasRoomForTimers || timerCount() >= limits.timersMax();
     }
 
     private Policy policy(long nowMillis) {

@@ -149,7 +149,8 @@ final class RegistryChanges {
     private void requireRoom() {
         if (state.heapBytes() >= limits.heapBytesMax())
             throw notPermitted("the registry has reached its limit of " + limits.heapBytesMax()
-                    + " bytes (akkord.schema-registry.heap-size-max): delete schemas permanently, or raise the heap");
+                    + " bytes (akkord.schema-registry.heap-size-max, akkord.memory.state-size-max):"
+                    + " delete schemas permanently, or raise AKKORD_HEAP");
     }
 
     SchemaReply.VersionsDeleted delete(Delete request) {

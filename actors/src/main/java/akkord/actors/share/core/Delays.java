@@ -33,6 +33,7 @@ final class Delays {
     private ShareEffect.@Nullable ScanDelays scanning;
     private long scanFromMillis;
     private long nowMillis;
+    private boolean hasRoomForTimers = true;
 
     Delays(ShareState state, ShareOutbox out, Supplier<ShareLimits> limits) {
         this.state = state;
@@ -134,7 +135,12 @@ final class Delays {
                 && !isFull();
     }
 
+    void setRoomForTimers(boolean hasRoom) {
+        hasRoomForTimers = hasRoom;
+    }
+
     private boolean isFull() {
+        if (!hasRoomForTimers) return true;
         DeferredOffsets deferred = state.deferred();
         return deferred != null
                 && deferred.timerCount() >= limits.get().delays().timersMax();

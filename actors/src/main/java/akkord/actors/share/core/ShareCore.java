@@ -219,4 +219,14 @@ public final class ShareCore {
         waiters.ready(acquisition::isPossible, nowMillis).forEach(to -> out.answer(to, new Available()));
         return out.drain();
     }
+
+    public long timerCount() {
+        DeferredOffsets deferred = state.deferred();
+        return deferred == null ? 0 : deferred.timerCount();
+    }
+
+    /** Without room in the node's memory, the keeper acts as at its own limit of timers. */
+    public void setRoomForTimers(boolean hasRoom) {
+        delays.setRoomForTimers(hasRoom);
+    }
 }

@@ -14,6 +14,11 @@ public final class History {
 
     private static final byte[] NONE = {};
 
+    private static final int EMPTY_BYTES = 320;
+    private static final int ARRAY_BYTES = 28;
+    /** An actor that has a history also has an entry in a directory. */
+    private static final int LISTING_BYTES = 400;
+
     private long highest;
     private String lastWriter = "";
     private long lastFrom;
@@ -34,6 +39,14 @@ public final class History {
 
     long highest() {
         return highest;
+    }
+
+    long heapBytes() {
+        long bytes = (isEmpty() ? EMPTY_BYTES : EMPTY_BYTES + LISTING_BYTES)
+                + eventBytes
+                + (long) ARRAY_BYTES * events.size();
+        for (StoredSnapshot snapshot : snapshots.values()) bytes += 4 * ARRAY_BYTES + snapshot.bytes().length;
+        return bytes;
     }
 
     long eventBytes() {

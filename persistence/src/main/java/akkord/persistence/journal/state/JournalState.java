@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The journal's contents, by persistence id, in memory. Raft's applier thread changes it and many threads read it,
@@ -21,7 +22,34 @@ public final class JournalState {
     private final Map<String, History> histories = new HashMap<>();
     private long forgottenTo;
 
+    /** The estimated heap of the histories, by the type of their actors. Read without the lock. */
+    private final Map<String, Long> heapBytes = new ConcurrentHashMap<>();
+
     public synchronized Outcome apply(Operation operation) {
+        String id = operation.persistenceId();
+        long before = heapBytesOf(id);
+        Outcome outcome = change(operation);
+        count(id, heapBytesOf(id) - before);
+        return outcome;
+    }
+
+    /** The estimated heap of all events and snapshots whose persistence ids begin with {@code type|}. */
+    public long heapBytes(String type) {
+        return heapBytes.getOrDefault(type, 0L);
+    }
+
+    private long heapBytesOf(String persistenceId) {
+        History history = histories.get(persistenceId);
+        return history == null ? 0 : history.heapBytes() + 2L * persistenceId.length();
+    }
+
+    private void count(String persistenceId, long bytes) {
+        String owner = SnapshotParts.owner(persistenceId);
+        int typeEnd = owner.indexOf('|');
+        if (typeEnd > 0) heapBytes.merge(owner.substring(0, typeEnd), bytes, Long::sum);
+    }
+
+    private Outcome change(Operation operation) {
         if (operation instanceof Operation.Write write) return write(write);
         if (operation instanceof Operation.SaveSnapshot save) {
             histories
@@ -146,6 +174,8 @@ public final class JournalState {
         histories.clear();
         histories.putAll(loaded.histories());
         forgottenTo = loaded.forgottenTo();
+        heapBytes.clear();
+        for (String id : histories.keySet()) count(id, heapBytesOf(id));
     }
 
     /** Sorted by id, so that equal states give equal files. For the applier only: it shares the histories. */

@@ -14,6 +14,7 @@ public final class SnapshotParts {
     /** No Akka snapshot begins with these bytes: its first four bytes are the length of a header. */
     private static final long MAGIC = 0x414B4A53_50415254L;
 
+    private static final String PREFIX = "snapshot-part-";
     private static final int HEAD_BYTES = 2 * Long.BYTES;
 
     private SnapshotParts() {}
@@ -22,7 +23,12 @@ public final class SnapshotParts {
      * Users choose only the end of a persistence id, such as a group's name, so this prefix cannot collide with one.
      */
     public static String id(String persistenceId, int part) {
-        return "snapshot-part-" + part + "|" + persistenceId;
+        return PREFIX + part + "|" + persistenceId;
+    }
+
+    /** The reverse of {@link #id}; any other id is returned unchanged. */
+    static String owner(String id) {
+        return id.startsWith(PREFIX) ? id.substring(id.indexOf('|') + 1) : id;
     }
 
     public static List<byte[]> cut(byte[] snapshot, int partBytes) {

@@ -6,6 +6,10 @@ import akkord.persistence.log.producers.ProducerVerdict.Repeated;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.memory.StateAccount;
+import akkord.protocol.memory.StateBudget;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.transaction.TransactionMarker;
 import akkord.protocol.transaction.TransactionNumber;
 import java.nio.ByteBuffer;
@@ -35,6 +39,14 @@ public final class ProducerTable {
     private static final int PRODUCERS_EXPECTED = 2;
     private static final float LOAD_FACTOR = 0.75f;
 
+    /** The heap of a producer with all its remembered batches. */
+    private static final int PRODUCER_BYTES = 700;
+    /** A log with fewer producers may use the budget's reserve. */
+    private static final int FEW_PRODUCERS = 32;
+    /** Without memory, a producer is forgotten after this idle time. Clients give up their retries after two to five minutes. */
+    private static final long RETRIES_END_MILLIS = 300_000;
+
+    private final StateAccount memory;
     private final int producersMax;
     /** In access order, the most recently used last. */
     private final Map<Long, Slot> slots = new LinkedHashMap<>(PRODUCERS_EXPECTED, LOAD_FACTOR, true);
@@ -46,7 +58,18 @@ public final class ProducerTable {
 
     /** @param producersMax the most producers to remember */
     public ProducerTable(int producersMax) {
+        this(producersMax, StateBudget.unlimited());
+    }
+
+    /** @param budget counts the producers until {@link #release} */
+    public ProducerTable(int producersMax, StateBudget budget) {
         this.producersMax = producersMax;
+        this.memory = budget.open(StateKind.PRODUCERS);
+    }
+
+    /** Called when the log is closed. Any thread. */
+    public void release() {
+        memory.close();
     }
 
     private static final class Slot {
@@ -111,11 +134,37 @@ public final class ProducerTable {
         ProducerVerdict verdict = before == null ? Fits.FITS : ProducerRules.judge(before, epoch, mark);
         if (verdict == Fits.FITS)
             verdict = ProducerRules.judgeTransaction(before, producerId, epoch, transactional, transaction);
+        if (verdict == Fits.FITS && slot == null && !makeRoom(nowMillis)) {
+            Refusal why = memory.refuse();
+            return new Refused(why.code(), why.message());
+        }
         if (verdict == Fits.FITS) {
             ProducerEntry next = ProducerEntry.after(before, producerId, epoch, mark, transactional, nowMillis);
             stage(slot, next.inTransaction(transaction), mark.baseOffset());
         }
         return verdict;
+    }
+
+    /** Finds memory for one more producer. It never takes that of one that may still retry, whose records would be stored twice. */
+    private boolean makeRoom(long nowMillis) {
+        if (slots.size() < PRODUCERS_EXPECTED || slots.size() >= producersMax) return true;
+        long room = slots.size() < FEW_PRODUCERS ? memory.roomWithReserveBytes() : memory.roomBytes();
+        if (room >= PRODUCER_BYTES) return true;
+        for (Iterator<Slot> oldestFirst = slots.values().iterator(); oldestFirst.hasNext(); ) {
+            if (!isIdle(oldestFirst.next(), nowMillis, RETRIES_END_MILLIS)) continue;
+            oldestFirst.remove();
+            return true;
+        }
+        return false;
+    }
+
+    private static boolean isIdle(Slot slot, long nowMillis, long forMillis) {
+        return slot.entry != null && !slot.entry.isInTransaction() && nowMillis - slot.entry.seenMillis() >= forMillis;
+    }
+
+    /** The first few producers are part of a replica's own size. */
+    private void count() {
+        memory.set((long) PRODUCER_BYTES * Math.max(0, slots.size() - PRODUCERS_EXPECTED));
     }
 
     private void stage(@Nullable Slot known, ProducerEntry next, long offset) {
@@ -133,6 +182,7 @@ public final class ProducerTable {
     private Slot newSlot(long producerId) {
         Slot slot = new Slot();
         slots.put(producerId, slot);
+        count();
         return slot;
     }
 
@@ -162,6 +212,7 @@ public final class ProducerTable {
         }
         undo.slot().entry = before;
         if (before == null) slots.remove(undo.producerId());
+        count();
     }
 
     /** Whether something waits for {@link #commit} or {@link #rollBack}. */
@@ -173,6 +224,7 @@ public final class ProducerTable {
     public void commit() {
         staged.clear();
         if (slots.size() > producersMax) forgetOldest();
+        count();
     }
 
     /** Evicts the least recently used producers, except those with an open transaction. */
@@ -273,14 +325,14 @@ public final class ProducerTable {
 
     /**
      * Removes the producers that have been idle for {@code expirationMillis} and have no open transaction. Returns
-     * their number.
+     * their number. They expire sooner while the node has no memory for more.
      */
     public int expire(long nowMillis, long expirationMillis) {
         int before = slots.size();
-        slots.values()
-                .removeIf(slot -> slot.entry != null
-                        && !slot.entry.isInTransaction()
-                        && nowMillis - slot.entry.seenMillis() >= expirationMillis);
+        boolean isFull = before > PRODUCERS_EXPECTED && memory.roomBytes() < PRODUCER_BYTES;
+        long idleMillis = isFull ? Math.min(expirationMillis, RETRIES_END_MILLIS) : expirationMillis;
+        slots.values().removeIf(slot -> isIdle(slot, nowMillis, idleMillis));
+        count();
         return before - slots.size();
     }
 

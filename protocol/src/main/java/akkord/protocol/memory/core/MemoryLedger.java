@@ -40,6 +40,7 @@ public final class MemoryLedger<T> {
             Arrays.stream(POOLS).map(pool -> new PoolState()).toList();
     private final Set<Holder<T>> awaitingClients = new LinkedHashSet<>();
     private int waiters;
+    private long heapLeftBytes = Long.MAX_VALUE;
 
     /** One connection's, request's or stream's memory in one pool. */
     public static final class Holder<T> {
@@ -205,7 +206,7 @@ public final class MemoryLedger<T> {
     }
 
     private void chooseVictims(Pool pool, long shortBytes, long nowNanos, Set<Holder<T>> victims) {
-        long capacity = limits.capacity(pool.area());
+        long capacity = capacity(pool.area());
         boolean isAreaFull = held(pool.area()) + shortBytes > forLarge(capacity);
         List<Holder<T>> stalled = awaitingClients.stream()
                 .filter(holder -> lagNanos(holder, nowNanos) >= limits.stalledAfterNanos())
@@ -229,7 +230,23 @@ public final class MemoryLedger<T> {
                 0,
                 Math.min(
                         forLarge(limits.max(pool)) - state(pool).held,
-                        forLarge(limits.capacity(pool.area())) - held(pool.area())));
+                        forLarge(capacity(pool.area())) - held(pool.area())));
+    }
+
+    /**
+     * Lowers the capacity of the heap to what the node's state leaves, or raises it again.
+     *
+     * @return the holders that now have what they waited for
+     */
+    public List<T> limitHeap(long leftBytes) {
+        heapLeftBytes = leftBytes;
+        return grant();
+    }
+
+    /** Clients keep a fifth of their budget, however large the state is. */
+    private long capacity(Area area) {
+        long whole = limits.capacity(area);
+        return area == Area.HEAP ? Math.max(whole / 5, Math.min(whole, heapLeftBytes)) : whole;
     }
 
     public long held(Area area) {
@@ -288,8 +305,7 @@ public final class MemoryLedger<T> {
     /** @param requestBytes the whole request, of which {@code bytes} may be a part */
     private boolean fits(Pool pool, long bytes, long requestBytes) {
         if (requestBytes > SMALL_BYTES_MAX) return bytes <= available(pool);
-        return state(pool).held + bytes <= limits.max(pool)
-                && held(pool.area()) + bytes <= limits.capacity(pool.area());
+        return state(pool).held + bytes <= limits.max(pool) && held(pool.area()) + bytes <= capacity(pool.area());
     }
 
     private boolean refuse(PoolState pool, long bytes) {

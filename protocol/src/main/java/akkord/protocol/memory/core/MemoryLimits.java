@@ -8,7 +8,7 @@ package akkord.protocol.memory.core;
 public record MemoryLimits(long heapBytes, long directBytes, long stalledAfterNanos, long clientBytesPerSecondMin) {
 
     /** The young generation and what an idle node keeps. */
-    private static final long NODE_HEAP_BYTES = 64L << 20;
+    static final long NODE_HEAP_BYTES = 64L << 20;
 
     private static final long CAPACITY_BYTES_MIN = 16L << 20;
 

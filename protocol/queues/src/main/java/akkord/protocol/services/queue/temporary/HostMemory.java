@@ -26,9 +26,15 @@ final class HostMemory implements MemoryQueue.Storage {
         this.disk = disk;
     }
 
-    /** @throws RefusedException as retriable, if there is no memory for a queue or consumer of this size */
-    void check(long more) {
-        if (bytes + more > poolBytes())
+    /**
+     * Checks that one more queue or consumer fits. A connection with many queues, or a queue with many consumers, leaves the last sixth
+     * to the others.
+     *
+     * @param held the size of the connection's other queues, or of the queue's other consumers
+     * @throws RefusedException as retriable, if there is no memory
+     */
+    void check(long held, long more) {
+        if (bytes + more > (held > poolBytes() / 128 ? poolBytes() / 6 * 5 : poolBytes()))
             throw new RefusedException(
                     Condition.QUEUE_MEMORY_USED_UP,
                     "the memory for temporary queues is used up on the queue's node (akkord.memory); try again");

@@ -66,6 +66,8 @@ final class QueueHost {
     /** A connection of this node, as the owner of exclusive queues. */
     static final class Owner {
         private final Set<Hosted> queues = new HashSet<>();
+        /** Of the queues that it has created and that still exist, without their messages. */
+        private long declaredBytes;
     }
 
     private record ConsumerKey(Session session, long number) {}
@@ -108,9 +110,9 @@ final class QueueHost {
 
     /** The caller has made sure that no node has a queue of this name. */
     QueueInfo create(String name, QueueOptions options, Owner declarer) {
-        Hosted hosted = new Hosted(
-                new QueueInfo(name, "", options), options.kind() == QueueOptions.Kind.EXCLUSIVE ? declarer : null);
-        memory.check(hosted.fixedBytes);
+        Hosted hosted = new Hosted(new QueueInfo(name, "", options), declarer);
+        memory.check(declarer.declaredBytes, hosted.fixedBytes);
+        declarer.declaredBytes += hosted.fixedBytes;
         queues.put(name, hosted);
         if (hosted.owner != null) hosted.owner.queues.add(hosted);
         afterChange(hosted);
@@ -254,7 +256,7 @@ final class QueueHost {
 
     private void subscribe(Hosted hosted, ConsumerKey key, QueueFrame request) {
         if (key.session.queueByConsumer.containsKey(key.number)) throw malformed(request);
-        memory.check(CONSUMER_BYTES);
+        memory.check(CONSUMER_BYTES * hosted.queue.consumers().size(), CONSUMER_BYTES);
         hosted.queue.subscribe(
                 key,
                 new ConsumeOptions(
@@ -283,6 +285,7 @@ final class QueueHost {
         queues.remove(hosted.info.name());
         byWakeTime.remove(hosted);
         if (hosted.owner != null) hosted.owner.queues.remove(hosted);
+        hosted.declarer.declaredBytes -= hosted.fixedBytes;
         memory.add(-hosted.countedBytes);
         hosted.queue.close();
         if (hosted.isBound) onBoundDeleted.accept(hosted.id);
@@ -337,6 +340,7 @@ final class QueueHost {
     private final class Hosted implements MemoryQueue.Effects<ConsumerKey> {
         final long id = ++lastId;
         final QueueInfo info;
+        final Owner declarer;
         final @Nullable Owner owner;
         final MemoryQueue<ConsumerKey> queue;
         final SeenCopies copies = new SeenCopies();
@@ -346,9 +350,10 @@ final class QueueHost {
         boolean isBound;
         boolean isDeleted;
 
-        Hosted(QueueInfo info, @Nullable Owner owner) {
+        Hosted(QueueInfo info, Owner declarer) {
             this.info = info;
-            this.owner = owner;
+            this.declarer = declarer;
+            this.owner = info.options().kind() == QueueOptions.Kind.EXCLUSIVE ? declarer : null;
             this.queue = new MemoryQueue<>(
                     info.name(), info.options(), settings.deliveryBytesMax(), memory, this, clock.getAsLong());
             this.fixedBytes = QUEUE_BYTES

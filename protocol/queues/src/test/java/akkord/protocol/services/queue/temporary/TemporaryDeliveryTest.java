@@ -435,6 +435,8 @@ class TemporaryDeliveryTest extends QueueCalls {
 
         assertRefused(declared.get(999), ErrorCode.LEADER_NOT_AVAILABLE, "used up");
         assertThat(nodes.held(1, Pool.TEMPORARY_QUEUES))
-                .isBetween(SimulatedNodes.POOL_BYTES * 9 / 10, SimulatedNodes.POOL_BYTES);
+                .isBetween(SimulatedNodes.POOL_BYTES * 8 / 10, SimulatedNodes.POOL_BYTES);
+        ConnectionAccess other = nodes.connect(1);
+        nodes.await(other.declare(other.generateName(), temporary().build()));
     }
 }

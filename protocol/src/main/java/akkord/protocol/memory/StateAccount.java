@@ -1,0 +1,58 @@
+package akkord.protocol.memory;
+
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.memory.core.StateKind;
+
+/** One owner's part of the {@link StateBudget}, such as a group's or a log's. Any thread. */
+public final class StateAccount implements AutoCloseable {
+
+    private final StateBudget budget;
+    private final StateKind kind;
+    private volatile long bytes;
+    private boolean isClosed;
+
+    StateAccount(StateBudget budget, StateKind kind) {
+        this.budget = budget;
+        this.kind = kind;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Counts what the owner holds now, whether it fits or not. Ignored after {@link #close}. */
+    public void set(long heldBytes) {
+        if (heldBytes == bytes) return;
+        synchronized (this) {
+            if (isClosed) return;
+            budget.add(kind, heldBytes - bytes);
+            bytes = heldBytes;
+        }
+    }
+
+    /** How much the owner may grow; negative if its kind is above the limit. */
+    public long roomBytes() {
+        return budget.bytesMax(kind) - budget.heldBytes(kind);
+    }
+
+    /** The room for a small owner that exists already. It includes a reserve, so that it goes on after another has filled the kind. */
+    public long roomWithReserveBytes() {
+        return roomBytes() + budget.limits().guaranteedBytes();
+    }
+
+    /** Whether the kind holds more than half of its limit. Owners then drop what they keep only to be faster. */
+    public boolean isScarce() {
+        return budget.heldBytes(kind) > budget.bytesMax(kind) / 2;
+    }
+
+    /** Returns the refusal for a request that found no room, and logs it. */
+    public Refusal refuse() {
+        return budget.refuse(kind);
+    }
+
+    @Override
+    public synchronized void close() {
+        set(0);
+        isClosed = true;
+    }
+}
