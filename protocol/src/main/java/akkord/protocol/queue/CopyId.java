@@ -1,5 +1,9 @@
 package akkord.protocol.queue;
 
+import com.google.protobuf.ByteString;
+import java.util.List;
+import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.domain.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
@@ -11,17 +15,18 @@ import java.util.regex.Pattern;
  *
  * @param source names the queue or partition; it has no space
  * @param number unique in the source
- * @param doneBelow the source has finished every message with a lower number; {@link #UNKNOWN} if the source cannot say that. Queues do
- *     not remember such copies, since they could never forget them
+ * @param doneBelow the source has finished every message with a lower number
  */
 public record CopyId(String source, long number, long doneBelow) {
 
-    public static final long UNKNOWN = -1;
+    
 
-    /** The record header of a copy in a durable queue. Its value is the id of the queue's topic, a space, and {@link #text}. */
+    /** The record header of a copy in a topic. Its value is the topic's id, a space, and {@link #text}. */
     public static final String HEADER = "akkord-copy-of";
 
-    private static final Pattern TEXT = Pattern.compile("(\\S{1,100}) (\\d{1,18}) (\\d{1,18})");
+    public static final ByteString HEADER_NAME = ByteString.copyFromUtf8(HEADER);
+
+private static final Pattern TEXT = Pattern.compile("(\\S{1,100}) (\\d{1,18}) (\\d{1,18})");
 
     public static Optional<CopyId> parse(String text) {
         Matcher parts = TEXT.matcher(text);
@@ -31,7 +36,15 @@ public record CopyId(String source, long number, long doneBelow) {
                 : Optional.empty();
     }
 
-    public String text() {
+    /** Returns the header of this copy. It names the topic, so that it counts in no other to which a client takes the record. */
+public RecordHeader header(TopicId topic) { return MessageHeaders.of(HEADER, topic + " " + text()); }
+
+/** Reads the {@link #header} of a record in this topic. */
+public static Optional<CopyId> of(TopicId topic, List<RecordHeader> headers) {
+return MessageHeaders.text(headers, HEADER).flatMap(text -> { String own = topic + " "; return text.startsWith(own) ? parse(text.substring(own.length())) : Optional.empty(); });
+}
+
+public String text() {
         return source + " " + number + " " + doneBelow;
     }
 

@@ -33,9 +33,9 @@ public record QueueMessage(
         return new QueueMessage(key, body, headers, id);
     }
 
-    /** The id by which a queue recognizes a repetition of this message, if it is to remember one. */
+    /** The id by which a queue recognizes a repetition of this message, if it is a copy. */
     public Optional<CopyId> rememberedId() {
-        return Optional.ofNullable(copyId).filter(id -> id.doneBelow() != CopyId.UNKNOWN);
+        return Optional.ofNullable(copyId);
     }
 
     public static QueueMessage of(ByteString body, RecordHeader... headers) {

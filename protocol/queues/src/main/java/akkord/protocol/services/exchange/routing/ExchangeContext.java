@@ -1,5 +1,6 @@
 package akkord.protocol.services.exchange.routing;
 
+import akkord.protocol.grpc.v1.Fetch;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
@@ -41,7 +42,7 @@ public record ExchangeContext(
         Supplier<CombinedQueues> queues,
         Function<CommitWork, CompletionStage<Void>> commit,
         Supplier<Client> ownClient,
-        ProduceCall produce,
+        ProduceCall produce, Fetch fetch,
         GuardContext guards,
         LogFolders folders,
         DurableSettings durable) {

@@ -1,5 +1,9 @@
 package akkord.protocol.services.exchange.routing;
 
+import com.google.common.cache.CacheBuilder;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.queue.CopyId;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -71,7 +75,7 @@ final class MessageRouting {
     private final ExchangeContext context;
     private final TopologyCopy topology;
     private final CombinedQueues queues;
-    private final Appender<String> topics;
+    private final Appender<String> topics; private final Map<TopicId, CopiesInTopic> copiesInTopics = CacheBuilder.newBuilder().expireAfterAccess(Duration.ofHours(1)).<TopicId, CopiesInTopic>build().asMap();
 
     MessageRouting(ExchangeContext context, TopologyCopy topology, CombinedQueues queues) {
         this.context = context;
@@ -256,7 +260,16 @@ final class MessageRouting {
 
     /** @param partition if empty, the topic's routing rule or the routing key decides */
     private CompletionStage<Void> appendToTopic(String name, OptionalInt partition, QueueMessage message) {
-        LogRecord record = message.record();
+        LogRecord record = message.record().withoutHeader(CopyId.HEADER_NAME);
+CopyId id = message.copyId();
+MetadataImage image = context.metadata().image();
+TopicImage topic = image.topic(name).orElse(null);
+if (id == null || topic == null || !image.allows(Feature.QUEUE_COPIES)) return appendToTopic(name, partition, record);
+return copiesInTopics.computeIfAbsent(topic.id(), first -> new CopiesInTopic(context)).writeOnce(topic, id, () -> appendToTopic(name, partition, record.withHeader(id.header(topic.id()))));
+}
+
+private CompletionStage<Void> appendToTopic(String name, OptionalInt partition, LogRecord record) {
+
         // The write itself reports a missing topic.
         int chosen = partition.orElseGet(() -> context.metadata()
                 .image()

@@ -1,5 +1,10 @@
 package akkord.protocol.services.exchange.routing;
 
+import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.Groups;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -35,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the new records of a topic to the exchange that it is bound to, at least once. It reads as the only member of a share group,
+ * Publishes the new records of a topic to the exchange that it is bound to. Destinations recognize a repeated one. It reads as the only member of a share group,
  * which keeps its position. Any thread.
  */
 final class TopicForwarder {
@@ -45,7 +50,7 @@ final class TopicForwarder {
     /** Lists the topics that a message has come through, so that it cannot circle between topics and exchanges. */
     private static final String PATH_HEADER = "akkord-forwarded-from";
 
-    private static final int RECORDS_MAX = 200;
+    private static final int RECORDS_MAX = 200; private static final int START_OFFSETS_EVERY_RECORDS = 2_000;
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
     private final NodeExchanges broker;
@@ -54,6 +59,11 @@ final class TopicForwarder {
     private final String exchange;
     private final SharedKillSwitch leave = KillSwitches.shared("topic-forwarder");
     private volatile boolean isStopped;
+
+/** By partition, an offset below which the group has finished all records. Destinations need not remember those. */
+private final Map<Integer, Long> startOffsets = new ConcurrentHashMap<>();
+
+private final AtomicLong forwarded = new AtomicLong();
 
     TopicForwarder(NodeExchanges broker, Link link) {
         this.broker = broker;
@@ -114,7 +124,7 @@ final class TopicForwarder {
         // The group reads by name, so until the binding is removed it also gets the records of a new topic.
         if (!Objects.requireNonNull(link.instance())
                 .existsIn(broker.context.metadata().image())) return completedFuture(Routed.UNROUTABLE);
-        List<RecordHeader> headers = new ArrayList<>(record.headers());
+        if (forwarded.getAndIncrement() % START_OFFSETS_EVERY_RECORDS == 0) readStartOffsets(); List<RecordHeader> headers = new ArrayList<>(record.withoutHeader(CopyId.HEADER_NAME).headers());
         UserIds.markUnchecked(headers);
         String path = MessageHeaders.text(headers, PATH_HEADER)
                 .map(earlier -> earlier + "," + topic)
@@ -127,7 +137,7 @@ final class TopicForwarder {
                         : ByteString.copyFromUtf8(link.binding().key()),
                 record.valueOrEmpty(),
                 headers,
-                new CopyId(group(link) + "." + partition, record.offset(), CopyId.UNKNOWN));
+                new CopyId(group(link) + "." + partition, record.offset(), startOffsets.getOrDefault(partition, 0L)));
         if (broker.routing.hasWritten(link.host(), exchange, topic, message)) return completedFuture(Routed.UNROUTABLE);
         return broker.forward(
                 link.host(),
@@ -138,7 +148,12 @@ final class TopicForwarder {
                 failure -> skipIfRefused(record, CallFailure.of(failure)));
     }
 
-    /** Gives a copy up only for its size or content. */
+    /** After a failure the older offsets stay, which are still true. */
+private void readStartOffsets() {
+completedFuture(DescribeGroupRequest.newBuilder().setName(group(link)).build()).thenCompose(broker.context.ownClient().get().service(Groups.class)::describe).thenAccept(group -> group.getOffsetsList().forEach(start -> startOffsets.put(start.getPartition(), Math.max(0, start.getOffset()))));
+}
+
+/** Gives a copy up only for its size or content. */
     private CompletionStage<Routed> skipIfRefused(LogRecord record, CallFailure why) {
         if (!why.refusesRecord()) return failedFuture(why);
         broker.routing.dropped.increment();

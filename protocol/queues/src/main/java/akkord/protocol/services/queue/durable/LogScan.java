@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
@@ -123,7 +124,7 @@ final class LogScan {
         boolean needsSize = queue.options().bytesMax() != QueueOptions.NONE;
         List<RecordHeader> headers = record.headers();
         Arrival.append(arrivals, record.offset(), terms(record, headers), body != null && needsSize ? body.size() : 0);
-        queue.copyId(headers).ifPresent(id -> CopyRun.append(copies, record.offset(), id));
+        CopyId.of(queue.id(), headers).ifPresent(id -> CopyRun.append(copies, record.offset(), id));
     }
 
     private MessageTerms terms(BatchReader record, List<RecordHeader> headers) {

@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
@@ -218,6 +219,6 @@ final class MessageReader {
                 record.timestampMillis(),
                 offer.redelivered(),
                 offer.failures(),
-                QueueMessage.of(record.withoutHeader(StoredQueue.COPY_HEADER)));
+                QueueMessage.of(record.withoutHeader(CopyId.HEADER_NAME)));
     }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
@@ -60,7 +61,7 @@ final class QueueWriter {
         for (QueueMessage message : messages) {
             LogRecord record = record(message);
             if (message.rememberedId().isPresent() && context.metadata().image().allows(Feature.QUEUE_COPIES))
-                record = record.withHeader(queue.header(message.rememberedId().get()));
+                record = record.withHeader(message.rememberedId().get().header(queue.id()));
             records.add(record);
             bytes += record.writingBytes();
         }
@@ -153,6 +154,6 @@ final class QueueWriter {
 
     /** Drops the header of a copy, which only the node may set. */
     private static LogRecord record(QueueMessage message) {
-        return message.record().withoutHeader(StoredQueue.COPY_HEADER);
+        return message.record().withoutHeader(CopyId.HEADER_NAME);
     }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
 /** A durable queue. The id tells it from an earlier or later one of the same name. */
 record StoredQueue(TopicId id, String name, String topic, QueueOptions options) {
 
-    static final ByteString COPY_HEADER = ByteString.copyFromUtf8(CopyId.HEADER);
+    
 
     static Optional<StoredQueue> of(TopicImage topic) {
         return QueueConfig.of(topic)
@@ -50,15 +50,5 @@ record StoredQueue(TopicId id, String name, String topic, QueueOptions options) 
         return options.autoDelete() || options.unusedMillis() != QueueOptions.NONE;
     }
 
-    /** The header of a record that is a copy. It names this queue, so that it counts in no other topic to which a client takes it. */
-    RecordHeader header(CopyId copy) {
-        return MessageHeaders.of(CopyId.HEADER, id + " " + copy.text());
-    }
-
-    Optional<CopyId> copyId(List<RecordHeader> headers) {
-        return MessageHeaders.text(headers, CopyId.HEADER).flatMap(text -> {
-            String own = id + " ";
-            return text.startsWith(own) ? CopyId.parse(text.substring(own.length())) : Optional.empty();
-        });
-    }
+    
 }
