@@ -9,22 +9,29 @@ import akkord.system.Eventually;
 import akkord.system.Ports;
 import akkord.system.RunningNode;
 import akkord.system.amqp.Rabbit.Inbox;
+import akkord.system.amqp10.Jms;
+import akkord.system.amqp10.RawReceiver;
 import akkord.system.stomp.StompClient;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -56,6 +63,7 @@ class CarelessClientsTest {
 
     private final List<Connection> connections = new ArrayList<>();
     private volatile CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
+    private final List<AutoCloseable> otherClients = new ArrayList<>();
     private Channel channel;
     private String name;
 
@@ -66,6 +74,7 @@ class CarelessClientsTest {
                 "--amqp-port=" + PORT,
                 "--stomp-port=" + STOMP_PORT,
                 "-Dakkord.stomp.prefetch-max=" + MANY,
+                "-Dakkord.stomp.body-size-max=4m",
                 "-Dakkord.memory.heap-size-max=16m",
                 "-Dakkord.memory.direct-size-max=16m",
                 "-Dakkord.memory.stalled-after=2s");
@@ -84,7 +93,8 @@ class CarelessClientsTest {
     }
 
     @AfterEach
-    void close() {
+    void close() throws Exception {
+        for (AutoCloseable client : otherClients) client.close();
         reading.complete(null);
         connections.forEach(Connection::abort);
         assertThat(node.logTail()).doesNotContain(" ERROR ", "Exception");
@@ -123,13 +133,12 @@ class CarelessClientsTest {
             inboxes.add(consume(own, name, false));
         }
         reading = new CompletableFuture<>();
+        long evictions = evictions();
         for (int number = 0; number < workers * prefetch; number++)
             channel.basicPublish("", name, null, body(number, 3 << 20));
 
         Eventually.holds("the workers hold all messages", WITHIN, () -> channel.messageCount(name) == 0);
-        Eventually.holds("the node has needed their memory", WITHIN, () -> metrics()
-                .lines()
-                .anyMatch(line -> line.matches("akkord_memory_evict.*queue_messages.* ([3-9]|\\d\\d+)")));
+        Eventually.holds("the node has needed their memory", WITHIN, () -> evictions() >= evictions + 3);
         roundTrip();
         reading.complete(null);
 
@@ -169,6 +178,91 @@ class CarelessClientsTest {
             threads.shutdownNow();
         }
         assertThat(channel.queueDelete(name).getMessageCount()).isEqualTo(3 * publishers);
+    }
+
+    @Test
+    void workersOfStompAndJmsThatDoNotReadStayConnectedToo() throws Exception {
+        int prefetch = 3;
+        List<Callable<String>> workers = new ArrayList<>();
+        for (int pair = 0; pair < 5; pair++) {
+            Socket socket = new PausingSockets().createSocket();
+            socket.connect(new InetSocketAddress("127.0.0.1", STOMP_PORT));
+            StompClient stomp = closedLater(new StompClient(socket))
+                    .connect()
+                    .subscribe("/queue/" + name, "ack:client", "prefetch-count:" + prefetch);
+            workers.add(() -> stomp.message().body());
+            workers.add(closedLater(new RawReceiver(PORT, name, prefetch))::nextBody);
+        }
+        long evictions = evictions();
+
+        for (int number = 0; number < workers.size() * prefetch; number++) send(channel, "", name, text(number));
+        Eventually.holds(
+                "the node has needed their memory", WITHIN, () -> evictions() >= evictions + workers.size() - 2);
+        roundTrip();
+
+        List<Callable<List<Integer>>> readers = new ArrayList<>();
+        for (Callable<String> worker : workers)
+            readers.add(() -> {
+                List<Integer> numbers = new ArrayList<>();
+                while (numbers.size() < prefetch) {
+                    String body = worker.call();
+                    int number = Integer.parseInt(body.substring(0, body.indexOf(' ')));
+                    assertThat(body.equals(text(number))).isTrue();
+                    numbers.add(number);
+                }
+                return numbers;
+            });
+        assertThat(together(readers).stream().flatMap(List::stream)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void largePublishesOverStompAndJmsWaitForMemoryToo() throws Exception {
+        String body = text(0);
+        List<Callable<Object>> publishers = new ArrayList<>();
+        for (int pair = 0; pair < 6; pair++) {
+            StompClient stomp = closedLater(StompClient.open(STOMP_PORT)).connect();
+            publishers.add(() -> stomp.send("/queue/" + name, body).send("/queue/" + name, body));
+            Session jms = closedLater(Jms.factory("amqp://127.0.0.1:" + PORT).createConnection())
+                    .createSession();
+            MessageProducer producer = jms.createProducer(jms.createQueue(name));
+            publishers.add(() -> {
+                for (int count = 0; count < 2; count++) producer.send(jms.createTextMessage(body));
+                return producer;
+            });
+        }
+
+        together(publishers);
+
+        assertThat(channel.queueDelete(name).getMessageCount()).isEqualTo(2 * publishers.size());
+    }
+
+    /** Returns about 3 MB that begin with the number. */
+    private static String text(int number) {
+        return number + " " + Base64.getEncoder().encodeToString(body(number, 2_300_000));
+    }
+
+    private static <T> List<T> together(List<Callable<T>> tasks) throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            List<T> results = new ArrayList<>();
+            for (Future<T> each : threads.invokeAll(tasks)) results.add(each.get());
+            return results;
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private <T extends AutoCloseable> T closedLater(T client) {
+        otherClients.add(client);
+        return client;
+    }
+
+    private static long evictions() throws IOException {
+        return metrics()
+                .lines()
+                .filter(line -> line.matches("akkord_memory_evict.*queue_messages.*"))
+                .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
     }
 
     private static String metrics() throws IOException {

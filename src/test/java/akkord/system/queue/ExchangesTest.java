@@ -502,33 +502,34 @@ class ExchangesTest {
     }
 
     /** The full queue keeps the messages unfinished, so the restarted node repeats them. */
-@Test
-void aRestartDoublesNeitherADeadLetterInATopicNorAForwardedRecord() throws Exception {
-produce("once-log", "creates the topic", Map.of());
-for (String exchange : List.of("once-dead", "once-forwarded")) {
-client.exchange(exchange, FANOUT);
-client.queue(exchange, true, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
-client.publish("", exchange, "in the way");
-client.bind(exchange, exchange, "");
-}
-client.bind(Endpoint.exchange("once-dead"), Endpoint.topic("once-log"), "");
-client.bind(Endpoint.topic("once-log"), Endpoint.exchange("once-forwarded"), "");
-client.bind("once-forwarded", client.queue("once-end", true, PLAIN), "");
-client.queue("once-start", true, Map.of("x-message-ttl", 1, "x-dead-letter-exchange", "once-dead"));
-client.publish("", "once-start", "letter");
-Eventually.holds("the letter has arrived", WITHIN, () -> !client.ready("once-end").isEmpty());
+    @Test
+    void aRestartDoublesNeitherADeadLetterInATopicNorAForwardedRecord() throws Exception {
+        produce("once-log", "creates the topic", Map.of());
+        for (String exchange : List.of("once-dead", "once-forwarded")) {
+            client.exchange(exchange, FANOUT);
+            client.queue(exchange, true, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+            client.publish("", exchange, "in the way");
+            client.bind(exchange, exchange, "");
+        }
+        client.bind(Endpoint.exchange("once-dead"), Endpoint.topic("once-log"), "");
+        client.bind(Endpoint.topic("once-log"), Endpoint.exchange("once-forwarded"), "");
+        client.bind("once-forwarded", client.queue("once-end", true, PLAIN), "");
+        client.queue("once-start", true, Map.of("x-message-ttl", 1, "x-dead-letter-exchange", "once-dead"));
+        client.publish("", "once-start", "letter");
+        Eventually.holds("the letter has arrived", WITHIN, () -> !client.ready("once-end")
+                .isEmpty());
 
-node.close();
-node.start();
-client = connect("/");
-for (String full : List.of("once-dead", "once-forwarded"))
-assertThat(new Inbox(client.queues, full, 9).accept(2)).containsExactly("in the way", "letter");
-client.publish("", "once-start", "last");
+        node.close();
+        node.start();
+        client = connect("/");
+        for (String full : List.of("once-dead", "once-forwarded"))
+            assertThat(new Inbox(client.queues, full, 9).accept(2)).containsExactly("in the way", "letter");
+        client.publish("", "once-start", "last");
 
-assertThat(new Inbox(client.queues, "once-end", 9).accept(2)).containsExactly("letter", "last");
-}
+        assertThat(new Inbox(client.queues, "once-end", 9).accept(2)).containsExactly("letter", "last");
+    }
 
-@Test
+    @Test
     void aSubscriberThatDoesNotReadGetsAllOfItsBacklogLater() throws Exception {
         client.exchange("news", FANOUT);
         String idle = await(client.queues.declare("", QueueArguments.options(false, true, false, PLAIN)))

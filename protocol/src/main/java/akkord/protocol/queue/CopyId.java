@@ -1,10 +1,10 @@
 package akkord.protocol.queue;
 
-import com.google.protobuf.ByteString;
-import java.util.List;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicId;
+import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -19,14 +19,12 @@ import java.util.regex.Pattern;
  */
 public record CopyId(String source, long number, long doneBelow) {
 
-    
-
     /** The record header of a copy in a topic. Its value is the topic's id, a space, and {@link #text}. */
     public static final String HEADER = "akkord-copy-of";
 
     public static final ByteString HEADER_NAME = ByteString.copyFromUtf8(HEADER);
 
-private static final Pattern TEXT = Pattern.compile("(\\S{1,100}) (\\d{1,18}) (\\d{1,18})");
+    private static final Pattern TEXT = Pattern.compile("(\\S{1,100}) (\\d{1,18}) (\\d{1,18})");
 
     public static Optional<CopyId> parse(String text) {
         Matcher parts = TEXT.matcher(text);
@@ -37,14 +35,19 @@ private static final Pattern TEXT = Pattern.compile("(\\S{1,100}) (\\d{1,18}) (\
     }
 
     /** Returns the header of this copy. It names the topic, so that it counts in no other to which a client takes the record. */
-public RecordHeader header(TopicId topic) { return MessageHeaders.of(HEADER, topic + " " + text()); }
+    public RecordHeader header(TopicId topic) {
+        return MessageHeaders.of(HEADER, topic + " " + text());
+    }
 
-/** Reads the {@link #header} of a record in this topic. */
-public static Optional<CopyId> of(TopicId topic, List<RecordHeader> headers) {
-return MessageHeaders.text(headers, HEADER).flatMap(text -> { String own = topic + " "; return text.startsWith(own) ? parse(text.substring(own.length())) : Optional.empty(); });
-}
+    /** Reads the {@link #header} of a record in this topic. */
+    public static Optional<CopyId> of(TopicId topic, List<RecordHeader> headers) {
+        return MessageHeaders.text(headers, HEADER).flatMap(text -> {
+            String own = topic + " ";
+            return text.startsWith(own) ? parse(text.substring(own.length())) : Optional.empty();
+        });
+    }
 
-public String text() {
+    public String text() {
         return source + " " + number + " " + doneBelow;
     }
 

@@ -45,6 +45,11 @@ public final class DoorConnection {
     /** Reserved for a delivery of unknown size while the budget is short. */
     private static final long TURN_BYTES = 1 << 20;
 
+    /** A door and the queues hold a message three times, and a publish leaves half of the room to others. */
+    private static final long PUBLISH_ROOM_FACTOR = 6;
+
+    private static final long PUBLISH_RETRY_MILLIS = 20;
+
     private static final String UNSENT = "unsent";
 
     private final Channel channel;
@@ -59,6 +64,8 @@ public final class DoorConnection {
     private @Nullable SslHandler encryption;
     private Runnable onLoggedIn = () -> {};
     private Runnable onStop = this::close;
+    private @Nullable PacedWrites paced;
+    private boolean isPublishRetryDue;
     private boolean isClosing;
 
     DoorConnection(
@@ -119,6 +126,37 @@ public final class DoorConnection {
                     }
                 },
                 executor());
+    }
+
+    /** Returns the writer of large messages. The first call needs an open channel. */
+    public PacedWrites paced() {
+        if (paced == null) {
+            paced = new PacedWrites();
+            channel.pipeline().addBefore(channel.pipeline().context(Input.class).name(), null, paced);
+        }
+        return paced;
+    }
+
+    /**
+     * Whether the budget has room to store a message of this size now. The queues would refuse it otherwise, so the door keeps the frame, and
+     * asks again in {@code retry}.
+     */
+    public boolean mayPublish(long bytes, Runnable retry) {
+        try (MemoryAccount probe = port.memory().open(Pool.IN_FLIGHT)) {
+            if (probe.tryReserve(PUBLISH_ROOM_FACTOR * bytes)) return true;
+        }
+        incoming.arrived();
+        if (!isPublishRetryDue)
+            channel.eventLoop()
+                    .schedule(
+                            () -> {
+                                isPublishRetryDue = false;
+                                retry.run();
+                            },
+                            PUBLISH_RETRY_MILLIS,
+                            MILLISECONDS);
+        isPublishRetryDue = true;
+        return false;
     }
 
     public Channel channel() {

@@ -2,7 +2,6 @@ package akkord.protocol.services.queue;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.queue.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,7 +34,6 @@ public final class DeliveryBuffer implements DeliveryListener {
     private CompletableFuture<Void> written = completedFuture(null);
 
     private @Nullable Consumer<List<Long>> release;
-    private boolean isPinned;
 
     /** Both callbacks run on the event loop. */
     public DeliveryBuffer(Executor eventLoop, Runnable onMessages, Consumer<Throwable> onCancelled) {
@@ -61,7 +59,6 @@ public final class DeliveryBuffer implements DeliveryListener {
     @Override
     public boolean takeBack(Consumer<List<Long>> onDropped) {
         eventLoop.execute(() -> {
-            if (isPinned) onCancelled.accept(MemoryAccount.refusal());
             List<Long> ids = waiting.stream().map(QueueDelivery::id).toList();
             waiting.clear();
             dropped.addAll(ids);
@@ -77,14 +74,20 @@ public final class DeliveryBuffer implements DeliveryListener {
 
     /** The next message, or null until the next call of {@code onMessages}. Call it only when the socket has room. */
     public @Nullable QueueDelivery peek() {
-        if (waiting.isEmpty() && !isPinned) written.complete(null);
+        if (waiting.isEmpty()) written.complete(null);
         return waiting.peek();
     }
 
     /** Removes the message that {@link #peek} has returned. */
     public void remove() {
         waiting.remove();
-        if (waiting.isEmpty() && !isPinned) written.complete(null);
+        if (waiting.isEmpty()) written.complete(null);
+    }
+
+    /** Returns the message with this id, which the door has begun to write, or null until it has been read again. */
+    public @Nullable QueueDelivery peek(long id) {
+        QueueDelivery next = peek();
+        return next != null && next.id() == id ? next : null;
     }
 
     /** Takes the next message, for a door that writes it at once. */
@@ -92,12 +95,6 @@ public final class DeliveryBuffer implements DeliveryListener {
         QueueDelivery next = peek();
         if (next != null) remove();
         return next;
-    }
-
-    /** While the door writes a removed message from a copy that it cannot drop, the message stays counted, and a stall ends the consumer. */
-    public void setPinned(boolean isPinned) {
-        this.isPinned = isPinned;
-        if (!isPinned && isEmpty()) written.complete(null);
     }
 
     /** Adds a message that the door has pulled. */

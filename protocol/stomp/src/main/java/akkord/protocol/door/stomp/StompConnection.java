@@ -70,6 +70,9 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
     /** Undecoded input that is counted in {@link #memory} because the connection has to wait. */
     private long parkedBytes;
 
+    /** A SEND that waits for memory. */
+    private @Nullable Frame postponed;
+
     private boolean isRunScheduled;
     private boolean hasDisconnected;
     private boolean hasEnded;
@@ -141,7 +144,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
             if (sequencer.startNext()) continue;
             if (hasDisconnected || !sequencer.wantsSteps() || unsentReceiptBytes > UNSENT_RECEIPT_BYTES_MAX) break;
             needsInput = !decodeNext();
-            if (needsInput) break;
+            if (needsInput || postponed != null) break;
         }
         if (hasEnded) return;
         writeReceipts();
@@ -180,8 +183,11 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
     private boolean decodeNext() {
         Frame frame = null;
         try {
-            frame = decoder.next();
+            frame = postponed != null ? postponed : decoder.next();
             if (frame == null) return false;
+            boolean isStoredNow = frame.command() == Command.SEND && frame.header(Transactions.HEADER) == null;
+            postponed = isStoredNow && !connection.mayPublish(frame.heapBytes(), this::run) ? frame : null;
+            if (postponed != null) return true;
             sequencer.add(session == null ? connect(frame) : session.steps(frame));
             hasDisconnected = frame.command() == Command.DISCONNECT;
         } catch (RuntimeException refused) {

@@ -9,9 +9,9 @@ import akkord.protocol.door.amqp.v10.codec.FrameReader;
 import akkord.protocol.door.amqp.v10.link.ConnectionMemory;
 import akkord.protocol.door.amqp.v10.link.EventLoop;
 import akkord.protocol.memory.MemoryAccount;
-import akkord.protocol.memory.core.Pool;
 import akkord.protocol.net.DoorConnection;
 import akkord.protocol.net.KeepAlive;
+import akkord.protocol.net.PacedWrites;
 import akkord.protocol.services.access.Login;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
@@ -25,6 +25,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +57,10 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
     private @Nullable OpenConnection open;
 
     /** A transfer that waits for memory. */
-    private @Nullable Frame admitted;
+    private @Nullable Frame postponed;
+
+    /** Set during {@link #writePaced}. */
+    private @Nullable Consumer<ProtonBuffer> pacedOutput;
 
     private int pauses;
     private long parkedBytes;
@@ -69,7 +74,11 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
         channel = connection.channel();
         input = new FrameReader(node.settings.frameBytesMax());
         handshake = new Handshake(node, connection, this, this::onLoggedIn);
-        memory = ConnectionMemory.open(node.memory, () -> execute(() -> fail(MemoryAccount.refusal())));
+
+        memory = ConnectionMemory.open(
+                node.memory,
+                node.settings.links().messageBytesMax(),
+                () -> execute(() -> fail(MemoryAccount.refusal())));
         connection.onStop(() -> execute(this::stop));
     }
 
@@ -122,7 +131,33 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
 
     private void write(ProtonBuffer frame) {
         if (hasEnded) return;
-        int size = frame.getReadableBytes();
+        if (pacedOutput != null) pacedOutput.accept(frame);
+        else write(frame, frame.getReadableBytes());
+    }
+
+    @Override
+    public PacedWrites paced() {
+        return connection.paced();
+    }
+
+    /** The engine reads a frame's payload just before it puts the frame out, and the payload ends the frame. */
+    @Override
+    public void writePaced(ProtonBuffer payload, PacedWrites.Source source, Runnable transfer) {
+        AtomicInteger framed = new AtomicInteger(payload.getReadOffset());
+        pacedOutput = frame -> {
+            int to = payload.getReadOffset();
+            int from = framed.getAndSet(to);
+            write(frame, frame.getReadableBytes() - (to - from));
+            if (to > from) paced().write(source, from, to);
+        };
+        try {
+            transfer.run();
+        } finally {
+            pacedOutput = null;
+        }
+    }
+
+    private void write(ProtonBuffer frame, int size) {
         ByteBuf bytes = channel.alloc().ioBuffer(size);
         frame.copyInto(frame.getReadOffset(), bytes.nioBuffer(0, size), 0, size);
         channel.write(bytes.writerIndex(size));
@@ -141,7 +176,10 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
     private void run() {
         guarded(() -> {
             boolean needsInput = false;
-            while (!hasEnded && !needsInput && mayRead()) needsInput = !readNext();
+            while (!hasEnded && !needsInput && mayRead()) {
+                needsInput = !readNext();
+                if (postponed != null) break;
+            }
             if (hasEnded) return;
             if (needsInput && !channel.isActive()) {
                 end();
@@ -164,28 +202,22 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
     /** False if the next frame is incomplete. */
     private boolean readNext() {
         if (open == null) return handshake.readNext(input);
-        Frame frame = admitted != null ? admitted : input.nextFrame(Frame.AMQP);
+        Frame frame = postponed != null ? postponed : input.nextFrame(Frame.AMQP);
         if (frame == null) return false;
-        if (admitted == null && frame.isTransfer() && awaitsMemory()) admitted = frame;
+        if (frame.isTransfer()
+                && !connection.mayPublish(
+                        memory.receiving().bytes() + frame.bytes().size(), this::run)) postponed = frame;
         else {
-            admitted = null;
+            postponed = null;
             if (!frame.isEmpty()) open.onFrame(frame);
         }
         return true;
     }
 
-    /** A new message waits while the budget is used up. One that has begun does not, or incomplete messages could deadlock. */
-    private boolean awaitsMemory() {
-        if (memory.receiving().bytes() > 0) return false;
-        Pool pool = node.memory.available(Pool.RECEIVING) <= 0 ? Pool.RECEIVING : Pool.IN_FLIGHT;
-        if (node.memory.available(pool) > 0) return false;
-        MemoryAccount turn = node.memory.open(pool);
-        pauseUntil(turn.reserve(node.settings.frameBytesMax()).whenComplete((granted, failure) -> turn.close()));
-        return true;
-    }
-
     private void controlInput(boolean needsInput) {
-        if (needsInput) connection.expectFrame(input.expectedBytes());
+        if (needsInput)
+            connection.expectFrame(
+                    Math.max(input.expectedBytes(), memory.receiving().reservation()));
         connection.setPaused(this, !needsInput);
         memory.state().release(parkedBytes);
         parkedBytes = needsInput ? 0 : input.bufferedBytes();

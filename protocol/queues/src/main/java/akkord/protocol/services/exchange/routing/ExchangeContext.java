@@ -1,12 +1,12 @@
 package akkord.protocol.services.exchange.routing;
 
-import akkord.protocol.grpc.v1.Fetch;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
 import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.exchange.TopologyAccess;
+import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataCache;
@@ -42,7 +42,8 @@ public record ExchangeContext(
         Supplier<CombinedQueues> queues,
         Function<CommitWork, CompletionStage<Void>> commit,
         Supplier<Client> ownClient,
-        ProduceCall produce, Fetch fetch,
+        ProduceCall produce,
+        Fetch fetch,
         GuardContext guards,
         LogFolders folders,
         DurableSettings durable) {

@@ -1,9 +1,5 @@
 package akkord.protocol.services.exchange.routing;
 
-import com.google.common.cache.CacheBuilder;
-import akkord.protocol.metadata.Feature;
-import akkord.protocol.domain.TopicId;
-import akkord.protocol.queue.CopyId;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -12,14 +8,17 @@ import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.exchange.TopologyRules;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
@@ -35,6 +34,7 @@ import akkord.protocol.services.queue.DeadLetter;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import com.google.common.base.Suppliers;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.time.Duration;
@@ -75,7 +75,11 @@ final class MessageRouting {
     private final ExchangeContext context;
     private final TopologyCopy topology;
     private final CombinedQueues queues;
-    private final Appender<String> topics; private final Map<TopicId, CopiesInTopic> copiesInTopics = CacheBuilder.newBuilder().expireAfterAccess(Duration.ofHours(1)).<TopicId, CopiesInTopic>build().asMap();
+    private final Appender<String> topics;
+    private final Map<TopicId, CopiesInTopic> copiesInTopics = CacheBuilder.newBuilder()
+            .expireAfterAccess(Duration.ofHours(1))
+            .<TopicId, CopiesInTopic>build()
+            .asMap();
 
     MessageRouting(ExchangeContext context, TopologyCopy topology, CombinedQueues queues) {
         this.context = context;
@@ -261,14 +265,17 @@ final class MessageRouting {
     /** @param partition if empty, the topic's routing rule or the routing key decides */
     private CompletionStage<Void> appendToTopic(String name, OptionalInt partition, QueueMessage message) {
         LogRecord record = message.record().withoutHeader(CopyId.HEADER_NAME);
-CopyId id = message.copyId();
-MetadataImage image = context.metadata().image();
-TopicImage topic = image.topic(name).orElse(null);
-if (id == null || topic == null || !image.allows(Feature.QUEUE_COPIES)) return appendToTopic(name, partition, record);
-return copiesInTopics.computeIfAbsent(topic.id(), first -> new CopiesInTopic(context)).writeOnce(topic, id, () -> appendToTopic(name, partition, record.withHeader(id.header(topic.id()))));
-}
+        CopyId id = message.copyId();
+        MetadataImage image = context.metadata().image();
+        TopicImage topic = image.topic(name).orElse(null);
+        if (id == null || topic == null || !image.allows(Feature.QUEUE_COPIES))
+            return appendToTopic(name, partition, record);
+        return copiesInTopics
+                .computeIfAbsent(topic.id(), first -> new CopiesInTopic(context))
+                .writeOnce(topic, id, () -> appendToTopic(name, partition, record.withHeader(id.header(topic.id()))));
+    }
 
-private CompletionStage<Void> appendToTopic(String name, OptionalInt partition, LogRecord record) {
+    private CompletionStage<Void> appendToTopic(String name, OptionalInt partition, LogRecord record) {
 
         // The write itself reports a missing topic.
         int chosen = partition.orElseGet(() -> context.metadata()

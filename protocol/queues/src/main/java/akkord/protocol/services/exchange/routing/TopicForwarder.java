@@ -1,10 +1,5 @@
 package akkord.protocol.services.exchange.routing;
 
-import akkord.protocol.grpc.v1.DescribeGroupRequest;
-import akkord.protocol.grpc.v1.Groups;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -17,6 +12,8 @@ import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Link;
+import akkord.protocol.grpc.v1.DescribeGroupRequest;
+import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.UserIds;
@@ -32,10 +29,13 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +50,8 @@ final class TopicForwarder {
     /** Lists the topics that a message has come through, so that it cannot circle between topics and exchanges. */
     private static final String PATH_HEADER = "akkord-forwarded-from";
 
-    private static final int RECORDS_MAX = 200; private static final int START_OFFSETS_EVERY_RECORDS = 2_000;
+    private static final int RECORDS_MAX = 200;
+    private static final int START_OFFSETS_EVERY_RECORDS = 2_000;
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
     private final NodeExchanges broker;
@@ -60,10 +61,10 @@ final class TopicForwarder {
     private final SharedKillSwitch leave = KillSwitches.shared("topic-forwarder");
     private volatile boolean isStopped;
 
-/** By partition, an offset below which the group has finished all records. Destinations need not remember those. */
-private final Map<Integer, Long> startOffsets = new ConcurrentHashMap<>();
+    /** By partition, an offset below which the group has finished all records. Destinations need not remember those. */
+    private final Map<Integer, Long> startOffsets = new ConcurrentHashMap<>();
 
-private final AtomicLong forwarded = new AtomicLong();
+    private final AtomicLong forwarded = new AtomicLong();
 
     TopicForwarder(NodeExchanges broker, Link link) {
         this.broker = broker;
@@ -124,7 +125,9 @@ private final AtomicLong forwarded = new AtomicLong();
         // The group reads by name, so until the binding is removed it also gets the records of a new topic.
         if (!Objects.requireNonNull(link.instance())
                 .existsIn(broker.context.metadata().image())) return completedFuture(Routed.UNROUTABLE);
-        if (forwarded.getAndIncrement() % START_OFFSETS_EVERY_RECORDS == 0) readStartOffsets(); List<RecordHeader> headers = new ArrayList<>(record.withoutHeader(CopyId.HEADER_NAME).headers());
+        if (forwarded.getAndIncrement() % START_OFFSETS_EVERY_RECORDS == 0) readStartOffsets();
+        List<RecordHeader> headers =
+                new ArrayList<>(record.withoutHeader(CopyId.HEADER_NAME).headers());
         UserIds.markUnchecked(headers);
         String path = MessageHeaders.text(headers, PATH_HEADER)
                 .map(earlier -> earlier + "," + topic)
@@ -149,11 +152,14 @@ private final AtomicLong forwarded = new AtomicLong();
     }
 
     /** After a failure the older offsets stay, which are still true. */
-private void readStartOffsets() {
-completedFuture(DescribeGroupRequest.newBuilder().setName(group(link)).build()).thenCompose(broker.context.ownClient().get().service(Groups.class)::describe).thenAccept(group -> group.getOffsetsList().forEach(start -> startOffsets.put(start.getPartition(), Math.max(0, start.getOffset()))));
-}
+    private void readStartOffsets() {
+        completedFuture(DescribeGroupRequest.newBuilder().setName(group(link)).build())
+                .thenCompose(broker.context.ownClient().get().service(Groups.class)::describe)
+                .thenAccept(group -> group.getOffsetsList()
+                        .forEach(start -> startOffsets.put(start.getPartition(), Math.max(0, start.getOffset()))));
+    }
 
-/** Gives a copy up only for its size or content. */
+    /** Gives a copy up only for its size or content. */
     private CompletionStage<Routed> skipIfRefused(LogRecord record, CallFailure why) {
         if (!why.refusesRecord()) return failedFuture(why);
         broker.routing.dropped.increment();

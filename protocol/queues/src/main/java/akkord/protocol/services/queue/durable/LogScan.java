@@ -1,6 +1,5 @@
 package akkord.protocol.services.queue.durable;
 
-import akkord.protocol.queue.CopyId;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
@@ -13,6 +12,7 @@ import akkord.protocol.partition.AbortedBatches;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
 import akkord.protocol.partition.PartitionView;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.Arrival;

@@ -1,6 +1,5 @@
 package akkord.protocol.services.queue.durable;
 
-import akkord.protocol.queue.CopyId;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
@@ -11,6 +10,7 @@ import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.keeper.Offer;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.common.RecordPage;

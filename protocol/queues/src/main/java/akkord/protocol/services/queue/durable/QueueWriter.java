@@ -1,6 +1,5 @@
 package akkord.protocol.services.queue.durable;
 
-import akkord.protocol.queue.CopyId;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.Condition;
 import akkord.protocol.domain.ErrorCode;
@@ -12,6 +11,7 @@ import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.Appender.Write;

@@ -1,25 +1,18 @@
 package akkord.protocol.services.queue.durable;
 
-import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
-import akkord.protocol.queue.CopyId;
-import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.queue.QueueInfo;
-import com.google.protobuf.ByteString;
-import java.util.List;
 import java.util.Optional;
 
 /** A durable queue. The id tells it from an earlier or later one of the same name. */
 record StoredQueue(TopicId id, String name, String topic, QueueOptions options) {
-
-    
 
     static Optional<StoredQueue> of(TopicImage topic) {
         return QueueConfig.of(topic)
@@ -49,6 +42,4 @@ record StoredQueue(TopicId id, String name, String topic, QueueOptions options) 
     boolean deletesItself() {
         return options.autoDelete() || options.unusedMillis() != QueueOptions.NONE;
     }
-
-    
 }

@@ -155,7 +155,8 @@ public final class QueueServices implements QueueModule {
                 () -> temporary.get().open(),
                 work -> durable.get().commit(work),
                 () -> parts.collected.get().ownClient(),
-                parts.produce, parts.fetch.forMembers(),
+                parts.produce,
+                parts.fetch.forMembers(),
                 parts.guards,
                 context.folders(),
                 settings()));

@@ -1,8 +1,10 @@
 package akkord.protocol.door.stomp.frame;
 
 import akkord.protocol.net.DoorConnection;
+import akkord.protocol.net.PacedWrites;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ public final class FrameWriter {
 
     private record Encoded(byte[] head, ByteString body) {}
 
+    private final DoorConnection connection;
     private final Channel channel;
     private final int bytesMax;
     private final List<Encoded> gathered = new ArrayList<>();
@@ -27,6 +30,7 @@ public final class FrameWriter {
     private @Nullable ChannelFuture lastWrite;
 
     public FrameWriter(DoorConnection connection) {
+        this.connection = connection;
         channel = connection.channel();
         bytesMax = connection.isWebSocket() ? 0 : GATHERED_BYTES_MAX;
     }
@@ -42,6 +46,14 @@ public final class FrameWriter {
         gatheredBytes += bytes;
         if (gatheredBytes >= bytesMax) write();
         return bytes;
+    }
+
+    /** Adds a frame whose body is written in pieces. */
+    public void add(FrameEncoder frame, PacedWrites.Source body, int bodyBytes) {
+        finish();
+        channel.write(Unpooled.wrappedBuffer(frame.head()));
+        connection.paced().write(body, 0, bodyBytes);
+        lastWrite = channel.write(Unpooled.wrappedBuffer(new byte[] {0}));
     }
 
     /** Writes the remaining frames, without a flush. Returns the write of the last frame; null if none was added. */

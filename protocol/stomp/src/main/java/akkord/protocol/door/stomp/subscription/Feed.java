@@ -1,5 +1,6 @@
 package akkord.protocol.door.stomp.subscription;
 
+import akkord.protocol.net.PacedWrites;
 import akkord.protocol.queue.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +25,11 @@ interface Feed {
     /** The next message, or null if there is none now. */
     @Nullable
     Message poll();
+
+    /** Returns the source of the last polled message's body, if it is to be written in pieces. */
+    default PacedWrites.@Nullable Source pacedBody() {
+        return null;
+    }
 
     /** Completes when the outcome of these polled messages is durable. */
     CompletionStage<?> settle(List<Position> positions, Outcome outcome);

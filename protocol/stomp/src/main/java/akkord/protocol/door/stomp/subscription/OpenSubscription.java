@@ -6,6 +6,7 @@ import akkord.protocol.door.stomp.destination.HeaderMapping;
 import akkord.protocol.door.stomp.frame.FrameEncoder;
 import akkord.protocol.door.stomp.frame.FrameWriter;
 import akkord.protocol.door.stomp.frame.Version;
+import akkord.protocol.net.PacedWrites;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.client.SubscriptionGroup;
 import akkord.protocol.services.exchange.Transaction;
@@ -37,7 +38,7 @@ final class OpenSubscription {
     private final NavigableMap<Long, Position> unacknowledged = new TreeMap<>();
 
     private long deliveries;
-    /** Completes when the automatic acknowledgements of all written messages have been passed to the feed. */
+    /** Completes when no message is partly written, and the automatic acknowledgements of all written messages have been passed to the feed. */
     private CompletableFuture<Void> autoAcknowledged = completedFuture(null);
 
     private boolean isDelivering;
@@ -89,10 +90,12 @@ final class OpenSubscription {
                 context.memory().add(ENTRY_BYTES);
                 unacknowledged.put(deliveries, message.position());
             }
-            frames.add(encode(message), message.body());
+            PacedWrites.Source large = feed.pacedBody();
+            if (large == null) frames.add(encode(message), message.body());
+            else frames.add(encode(message), large, message.body().size());
         }
         ChannelFuture last = frames.finish();
-        if (last != null && !automatic.isEmpty()) acknowledgeWhenSent(last, automatic);
+        if (last != null && (!automatic.isEmpty() || feed.pacedBody() != null)) acknowledgeWhenSent(last, automatic);
         return hasMore;
     }
 
@@ -106,7 +109,7 @@ final class OpenSubscription {
         CompletableFuture<Void> passedOn = new CompletableFuture<>();
         autoAcknowledged = passedOn;
         write.addListener(sent -> {
-            if (sent.isSuccess() && !isClosed)
+            if (sent.isSuccess() && !isClosed && !positions.isEmpty())
                 feed.settle(positions, Outcome.ACK).whenComplete((settled, failure) -> {
                     if (failure != null)
                         context.connection().executor().execute(() -> context.onFailure()

@@ -2,6 +2,7 @@ package akkord.protocol.door.stomp.subscription;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.net.PacedWrites;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.ConsumeOptions;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of a durable or temporary queue. */
@@ -27,6 +29,8 @@ final class QueueFeed implements Feed {
     private final Function<@Nullable ByteString, String> destination;
     private final int prefetch;
     private final Executor eventLoop;
+    private final @Nullable Supplier<PacedWrites> paced;
+    private @Nullable LargeBody writing;
     private @Nullable DeliveryBuffer waiting;
     private @Nullable Subscription consumer;
     private boolean isClosed;
@@ -34,13 +38,16 @@ final class QueueFeed implements Feed {
     /**
      * @param queue completes when the queue exists
      * @param destination gives the destination of a message with this routing key
+     * @param paced null if each frame must be written whole
      */
     QueueFeed(
             Queues queues,
             CompletionStage<QueueInfo> queue,
             Function<@Nullable ByteString, String> destination,
             int prefetch,
-            Executor eventLoop) {
+            Executor eventLoop,
+            @Nullable Supplier<PacedWrites> paced) {
+        this.paced = paced;
         this.queues = queues;
         this.queue = queue;
         this.destination = destination;
@@ -50,9 +57,16 @@ final class QueueFeed implements Feed {
 
     @Override
     public CompletionStage<?> start(Listener listener) {
-        DeliveryBuffer buffer = new DeliveryBuffer(eventLoop, listener::onAvailable, reason -> {
-            if (!isClosed) listener.onFailed(reason);
-        });
+        DeliveryBuffer buffer = new DeliveryBuffer(
+                eventLoop,
+                () -> {
+                    if (writing != null) Objects.requireNonNull(paced).get().resume();
+                    listener.onAvailable();
+                },
+                reason -> {
+                    if (writing != null) Objects.requireNonNull(paced).get().writeRest();
+                    if (!isClosed) listener.onFailed(reason);
+                });
         waiting = buffer;
         return queue.thenCompose(found -> queues.consume(found.name(), ConsumeOptions.prefetch(prefetch), buffer))
                 .thenAcceptAsync(
@@ -65,8 +79,13 @@ final class QueueFeed implements Feed {
 
     @Override
     public @Nullable Message poll() {
-        QueueDelivery next = Objects.requireNonNull(waiting).poll();
+        DeliveryBuffer buffer = Objects.requireNonNull(waiting);
+        QueueDelivery next = buffer.peek();
         if (next == null) return null;
+
+        if (next.message().body().size() > PacedWrites.PIECE_BYTES && paced != null)
+            writing = new LargeBody(buffer, next.id());
+        else buffer.remove();
         return new Message(
                 destination.apply(next.message().key()),
                 new Position(0, next.id()),
@@ -96,9 +115,38 @@ final class QueueFeed implements Feed {
     @Override
     public CompletionStage<?> close() {
         isClosed = true;
+        if (writing != null) Objects.requireNonNull(paced).get().writeRest();
         Subscription started = consumer;
         if (started == null) return completedFuture(null);
         Objects.requireNonNull(waiting).stop(started);
         return started.close();
+    }
+
+    @Override
+    public PacedWrites.@Nullable Source pacedBody() {
+        return writing;
+    }
+
+    /** A body that stays in the buffer until it is written, so that the queue can take it back and read it again. */
+    private final class LargeBody implements PacedWrites.Source {
+        private final DeliveryBuffer buffer;
+        private final long id;
+
+        LargeBody(DeliveryBuffer buffer, long id) {
+            this.buffer = buffer;
+            this.id = id;
+        }
+
+        @Override
+        public @Nullable ByteString bytes() {
+            QueueDelivery held = buffer.peek(id);
+            return held == null ? null : held.message().body();
+        }
+
+        @Override
+        public void onCopied() {
+            writing = null;
+            buffer.remove();
+        }
     }
 }

@@ -7,6 +7,7 @@ import akkord.protocol.door.stomp.frame.Command;
 import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.frame.Version;
+import akkord.protocol.net.PacedWrites;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.SubscriptionGroup;
@@ -30,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The subscriptions of one connection. They take turns at its socket. Methods throw {@link StompException}. Event loop only. */
@@ -93,7 +95,8 @@ public final class Subscriptions {
                             queue,
                             key -> destination instanceof Destination.InExchange from ? from.withKey(key, text) : text,
                             prefetch,
-                            eventLoop));
+                            eventLoop,
+                            paced()));
         }
         if (!isDurable(frame) || frame.flag("auto-delete", false))
             return start(admit(id, text, ackMode, prefetch, null), new TopicFeed(context, topic));
@@ -102,6 +105,11 @@ public final class Subscriptions {
         return start(
                 admit(id, text, ackMode, prefetch, group),
                 new DurableFeed(context, topic, group, asked == 0 ? 0 : prefetch));
+    }
+
+    /** Returns null for a WebSocket, whose clients expect each frame in one message. */
+    private @Nullable Supplier<PacedWrites> paced() {
+        return context.connection().isWebSocket() ? null : context.connection()::paced;
     }
 
     private static boolean isDurable(Frame frame) {
@@ -167,7 +175,7 @@ public final class Subscriptions {
         int prefetch = context.settings().prefetchMax();
         OpenSubscription.Terms terms = admit(tempQueue, tempQueue, AckMode.AUTO, prefetch, null);
         CompletionStage<QueueInfo> queue = queues.declare("", REPLY_QUEUE);
-        return start(terms, new QueueFeed(queues, queue, key -> tempQueue, prefetch, eventLoop))
+        return start(terms, new QueueFeed(queues, queue, key -> tempQueue, prefetch, eventLoop, paced()))
                 .thenCompose(started -> queue)
                 .thenAcceptAsync(
                         declared -> replyQueues.put(tempQueue, Destination.REPLY_QUEUE + declared.name()), eventLoop);

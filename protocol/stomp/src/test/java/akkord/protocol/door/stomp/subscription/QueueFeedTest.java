@@ -35,7 +35,7 @@ class QueueFeedTest implements Feed.Listener {
         return completedFuture(consumer);
     });
     private final CompletableFuture<QueueInfo> declared = new CompletableFuture<>();
-    private final QueueFeed feed = new QueueFeed(queues, declared, key -> "/queue/q", 10, Runnable::run);
+    private final QueueFeed feed = new QueueFeed(queues, declared, key -> "/queue/q", 10, Runnable::run, null);
 
     @Test
     void theQueueDeliversMoreOnlyWhenAllMessagesAreTaken() {

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.door.amqp.v10.codec.AmqpException;
 import akkord.protocol.door.amqp.v10.message.OutgoingMessage;
+import akkord.protocol.net.PacedWrites;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.ConsumeOptions;
@@ -54,6 +55,12 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
     private volatile @Nullable HeldMessages held;
     private @Nullable SentMessage sending;
 
+    /** Set if {@link #sending} is written in pieces. */
+    private @Nullable LargeMessage large;
+
+    /** The queue cannot read a pulled message again, so that one is written whole. */
+    private long pulledId = -1;
+
     /** Includes the enlisted messages until their commit begins. */
     private int unsettled;
 
@@ -77,7 +84,7 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
         transfers =
                 new OutgoingTransfers(sender, loop::isWritable, context.memory().state()::reserve);
         drain = new Drain(sender, loop, this);
-        waiting = new DeliveryBuffer(loop::execute, () -> loop.whenWritable(write), this::cancel);
+        waiting = new DeliveryBuffer(loop::execute, this::onMessages, this::cancel);
     }
 
     /** Any thread. */
@@ -100,6 +107,11 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
         if (cancellation != null) fail(cancellation);
         else loop.whenWritable(write);
         return this;
+    }
+
+    private void onMessages() {
+        if (large != null) loop.paced().resume();
+        loop.whenWritable(write);
     }
 
     private void write() {
@@ -126,11 +138,20 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
             ByteString encoded = message.encode();
             context.memory().state().addOrRefuse(SENT_BYTES);
             refusedInARow = 0;
-            sending = new SentMessage(next.id(), transfers.start(encoded));
+            LargeMessage inPieces = encoded.size() > PacedWrites.PIECE_BYTES && next.id() != pulledId
+                    ? new LargeMessage(waiting, next.id(), encoded, () -> loop.execute(this::onCopied))
+                    : null;
+            sending = new SentMessage(
+                    next.id(), inPieces == null ? transfers.start(encoded) : transfers.start(encoded, inPieces::bytes));
             sending.delivery.setLinkedResource(sending);
-            waiting.setPinned(true);
+            large = inPieces;
         }
-        waiting.remove();
+        if (large == null) waiting.remove();
+    }
+
+    private void onCopied() {
+        if (finished == null && large != null && large.isCopied()) writeCurrent();
+        loop.whenWritable(write);
     }
 
     /** A link without unsettled messages always gets one, since only its own settlements make it look again. */
@@ -139,11 +160,16 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
     }
 
     private boolean writeCurrent() {
-        if (!transfers.write()) return false;
+        LargeMessage inPieces = large;
+        boolean isWritten = inPieces == null
+                ? transfers.write()
+                : transfers.write((payload, transfer) -> loop.writePaced(payload, inPieces, transfer))
+                        && inPieces.isCopied();
+        if (!isWritten) return false;
         SentMessage sent = sending;
         if (sent == null) return true;
         sending = null;
-        waiting.setPinned(false);
+        large = null;
         unsettled++;
         if (transfers.isPresettled()) decide(sent, Outcome.ACK);
         else onDisposition(sent.delivery);
@@ -161,8 +187,9 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
     }
 
     private void onDisposition(OutgoingDelivery delivery) {
+        if (large != null && large.isCopied()) onCopied();
         SentMessage sent = delivery.getLinkedResource();
-        if (sent.outcome != null || delivery.isPartial() || finished != null) return;
+        if (sent.outcome != null || sent.equals(sending) || finished != null) return;
         if (delivery.getRemoteState() instanceof TransactionalState state && state.getOutcome() != null) {
             enlist(sent, state);
             return;
@@ -294,6 +321,7 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
             if (failure != null) cancel(failure);
             else if (finished == null) {
                 pulled.ifPresent(waiting::add);
+                pulledId = pulled.map(QueueDelivery::id).orElse(-1L);
                 loop.whenWritable(write);
                 isFound.complete(pulled.isPresent());
             }
@@ -339,11 +367,17 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
 
     /** Also settles the deliveries in the engine, whose session would otherwise keep them. */
     private void returnMessages(Outcome ifUndecided) {
-        if (sending != null) {
+        if (large != null) loop.paced().writeRest();
+        if (sending != null && large != null && !large.isCopied()) {
+            // The buffer still has the message, and releases it below.
+            sending.outcome = Outcome.RELEASE;
+            context.memory().state().release(SENT_BYTES);
+        } else if (sending != null) {
             unsettled++;
             decide(sending, Outcome.RELEASE);
-            sending = null;
         }
+        sending = null;
+        large = null;
         for (OutgoingDelivery delivery : sender.unsettled()) {
             SentMessage sent = delivery.getLinkedResource();
             if (sent.outcome == null) decide(sent, ifUndecided);

@@ -1,10 +1,12 @@
 package akkord.protocol.door.amqp.v10.link;
 
+import akkord.protocol.net.PacedWrites;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
+import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The connection's event loop and socket, as its links see them. An exception in a task closes the connection. */
@@ -22,6 +24,11 @@ public interface EventLoop {
     void whenWritable(Runnable write);
 
     boolean isWritable();
+
+    PacedWrites paced();
+
+    /** Runs {@code transfer}, in which the engine makes frames from {@code payload}. The socket gets their payloads from the source. */
+    void writePaced(ProtonBuffer payload, PacedWrites.Source source, Runnable transfer);
 
     /** False once the connection has ended. The engine then refuses most calls. */
     boolean isOpen();

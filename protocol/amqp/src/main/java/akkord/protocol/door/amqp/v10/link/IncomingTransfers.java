@@ -2,7 +2,6 @@ package akkord.protocol.door.amqp.v10.link;
 
 import akkord.protocol.door.amqp.v10.codec.AmqpException;
 import akkord.protocol.door.amqp.v10.codec.Codec;
-import akkord.protocol.memory.SteppedAccount;
 import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,7 +29,7 @@ final class IncomingTransfers {
     private final LinkContext context;
     private final Receiver receiver;
     private final BiConsumer<IncomingDelivery, ByteString> onMessage;
-    private final SteppedAccount memory;
+    private final IncompleteMessages memory;
     private ByteString received = ByteString.EMPTY;
     private long countedBytes;
     private int unsettled;
@@ -101,8 +100,6 @@ final class IncomingTransfers {
     private void awaitRest(int bytes) {
         memory.addOrRefuse(bytes + FRAME_BYTES);
         countedBytes += bytes + FRAME_BYTES;
-        memory.account().clientTransferred(bytes);
-        memory.account().awaitClient();
     }
 
     private ByteString take() {
@@ -110,7 +107,7 @@ final class IncomingTransfers {
         received = ByteString.EMPTY;
         if (countedBytes == 0) return message;
         memory.release(countedBytes);
-        if (memory.bytes() == 0) memory.account().clientTransferred(message.size());
+
         countedBytes = 0;
         return message;
     }

@@ -3,9 +3,13 @@ package akkord.protocol.door.amqp.v10.link;
 import akkord.protocol.door.amqp.v10.codec.AmqpException;
 import akkord.protocol.door.amqp.v10.codec.Codec;
 import com.google.protobuf.ByteString;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.apache.qpid.protonj2.engine.OutgoingDelivery;
 import org.apache.qpid.protonj2.engine.Sender;
@@ -26,7 +30,12 @@ final class OutgoingTransfers {
     private final Sender sender;
     private final BooleanSupplier isSocketWritable;
     private final LongConsumer countUntilClose;
-    private @Nullable ProtonBuffer rest;
+    private @Nullable Supplier<@Nullable ByteString> current;
+    private int framedBytes;
+
+    /** The engine's copy of the message. It is made again if it was collected while the client's window was closed. */
+    private WeakReference<@Nullable ProtonBuffer> copy = new WeakReference<>(null);
+
     private long nextTag;
 
     /** @param countUntilClose counts bytes in the memory budget for as long as the connection lives */
@@ -46,7 +55,7 @@ final class OutgoingTransfers {
 
     /** Whether a message is partly written. */
     boolean isBusy() {
-        return rest != null;
+        return current != null;
     }
 
     /** Whether the client's credit and window, and the socket, have room. */
@@ -60,13 +69,20 @@ final class OutgoingTransfers {
      * @throws AmqpException if the client does not take messages of this size
      */
     OutgoingDelivery start(ByteString message) {
+        return start(message, () -> message);
+    }
+
+    /** As {@link #start(ByteString)}, but does not keep the message. {@code again} gives it, or null while it is being read again. */
+    OutgoingDelivery start(ByteString message, Supplier<@Nullable ByteString> again) {
         UnsignedLong bytesMax = sender.getRemoteMaxMessageSize();
         if (bytesMax != null && bytesMax.longValue() > 0 && message.size() > bytesMax.longValue())
             throw new AmqpException(
                     LinkError.MESSAGE_SIZE_EXCEEDED,
                     "the next message has " + message.size() + " bytes, but the link's max-message-size is "
                             + bytesMax);
-        rest = Codec.buffer(message);
+        current = again;
+        framedBytes = 0;
+        copy.clear();
         OutgoingDelivery delivery = sender.next()
                 .setTag(ByteBuffer.allocate(Long.BYTES).putLong(nextTag++).array());
         return isPresettled() ? delivery.settle() : delivery;
@@ -74,12 +90,21 @@ final class OutgoingTransfers {
 
     /** Writes as much of the current message as fits. True if none of it is left. */
     boolean write() {
-        ProtonBuffer bytes = rest;
-        if (bytes == null) return true;
-        if (!canWrite()) return false;
-        if (bytes.getReadOffset() > 0 && !isPresettled()) countUntilClose.accept(CONTINUATION_BYTES);
-        sender.current().writeBytes(bytes);
-        if (!bytes.isReadable()) rest = null;
-        return rest == null;
+        return write((payload, transfer) -> transfer.run());
+    }
+
+    /** @param around runs each call of the engine */
+    boolean write(BiConsumer<ProtonBuffer, Runnable> around) {
+        if (current == null) return true;
+        ByteString message = canWrite() ? current.get() : null;
+        if (message == null) return false;
+        ProtonBuffer bytes = Objects.requireNonNullElseGet(
+                copy.get(), () -> Codec.buffer(message).setReadOffset(framedBytes));
+        if (framedBytes > 0 && !isPresettled()) countUntilClose.accept(CONTINUATION_BYTES);
+        around.accept(bytes, () -> sender.current().writeBytes(bytes));
+        framedBytes = bytes.getReadOffset();
+        if (bytes.isReadable()) copy = new WeakReference<>(bytes);
+        else current = null;
+        return current == null;
     }
 }

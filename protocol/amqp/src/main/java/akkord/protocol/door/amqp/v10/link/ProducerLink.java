@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** A link on which the client publishes. A message is accepted when it is stored, or when its transaction holds it. Event loop only. */
 final class ProducerLink implements OpenLink {
 
-    /** A message is held as its frames and as part of a batch. */
-    private static final long COPIES = 2;
-
     private static final long MESSAGE_BYTES = 512;
     private static final long HEADER_BYTES = 144;
 
@@ -125,7 +122,7 @@ final class ProducerLink implements OpenLink {
 
     private long hold(QueueMessage message) {
         long bytes = MESSAGE_BYTES
-                + COPIES * message.sizeInBytes()
+                + message.sizeInBytes()
                 + HEADER_BYTES * message.headers().size();
         context.memory().publishing().addOrRefuse(bytes);
         return bytes;

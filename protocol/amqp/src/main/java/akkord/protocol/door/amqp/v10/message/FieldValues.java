@@ -35,27 +35,47 @@ final class FieldValues {
     private final DecoderState state = decoder.newDecoderState();
     private final ProtonBuffer input;
 
+    /** Whether a value was read that {@link #writeMap} would write with another type. */
+    private boolean isChanged;
+
+    /** @param isExact whether {@link #writeMap} gives the same section with the same types */
+    record ReadMap(Map<String, @Nullable Object> values, boolean isExact) {}
+
     private FieldValues(ProtonBuffer input) {
         this.input = input;
     }
 
     /** Reads a section that holds a map. The library alone would turn timestamps into longs. */
     @SuppressWarnings("unchecked")
-    static Map<String, @Nullable Object> readMap(ByteString section) {
+    static ReadMap readMap(ByteString section) {
         Encoded.check(section, 0);
+        FieldValues reader = new FieldValues(Codec.buffer(section.substring(Encoded.end(section, 1))));
         Object value;
         try {
-            value = new FieldValues(Codec.buffer(section)).read();
+            value = reader.read();
         } catch (RuntimeException malformed) {
             throw AmqpException.malformed("a property or annotation cannot be decoded: " + malformed.getMessage());
         }
-        if (value instanceof Map<?, ?> map) return (Map<String, @Nullable Object>) map;
-        if (value == null) return new LinkedHashMap<>();
+        if (value instanceof Map<?, ?> map)
+            return new ReadMap((Map<String, @Nullable Object>) map, !reader.isChanged && !map.isEmpty());
+        if (value == null) return new ReadMap(new LinkedHashMap<>(), false);
         throw AmqpException.malformed("annotations and application properties must be maps");
     }
 
     private @Nullable Object read() {
+        boolean isNested = input.getReadOffset() > 0;
         byte code = input.readByte();
+        isChanged |= switch (code) {
+            case EncodingCodes.DESCRIBED_TYPE_INDICATOR,
+                    EncodingCodes.ARRAY8,
+                    EncodingCodes.ARRAY32,
+                    EncodingCodes.CHAR,
+                    EncodingCodes.DECIMAL32,
+                    EncodingCodes.DECIMAL64,
+                    EncodingCodes.DECIMAL128 -> true;
+            case EncodingCodes.MAP8, EncodingCodes.MAP32 -> isNested;
+            default -> false;
+        };
         return switch (code) {
             case EncodingCodes.DESCRIBED_TYPE_INDICATOR -> {
                 read();

@@ -39,6 +39,7 @@ public final class IncomingMessage {
     private final Map<Property, Object> properties = new EnumMap<>(Property.class);
     private Map<String, @Nullable Object> headers = Map.of();
     private Map<String, @Nullable Object> annotations = new LinkedHashMap<>();
+    private final Map<String, ByteString> exactSections = new LinkedHashMap<>(0);
     private final Body body;
 
     /**
@@ -63,6 +64,7 @@ public final class IncomingMessage {
             last = type;
             at = end;
         }
+        annotations.putAll(exactSections);
         body = Body.of(encoded.substring(at));
         put(Property.BODY_FORMAT, body.format());
         if (millis(DELIVERY_TIME) > 0) put(Property.DELIVER_AT, Instant.ofEpochMilli(millis(DELIVERY_TIME)));
@@ -108,13 +110,24 @@ public final class IncomingMessage {
     }
 
     private void read(SectionType type, ByteString section) {
-        if (type == SectionType.MESSAGE_ANNOTATIONS) annotations = FieldValues.readMap(section);
-        else if (type == SectionType.APPLICATION_PROPERTIES) headers = FieldValues.readMap(section);
+        if (type == SectionType.MESSAGE_ANNOTATIONS) annotations = readMap(type, section);
+        else if (type == SectionType.APPLICATION_PROPERTIES) headers = readMap(type, section);
         else if (type != SectionType.DELIVERY_ANNOTATIONS) {
             Object decoded = Codec.AMQP.decode(section);
             if (decoded instanceof Header header) read(header);
             if (decoded instanceof Properties standard) read(standard);
         }
+    }
+
+    private Map<String, @Nullable Object> readMap(SectionType type, ByteString section) {
+        FieldValues.ReadMap read = FieldValues.readMap(section);
+        if (!read.isExact()) exactSections.put(exactName(type), section);
+        return read.values();
+    }
+
+    /** Names the annotation that keeps a section's bytes if the record's headers cannot hold it exactly. Consumers do not see it. */
+    static String exactName(SectionType type) {
+        return type == SectionType.MESSAGE_ANNOTATIONS ? "x-opt-akkord-annotations" : "x-opt-akkord-properties";
     }
 
     private void read(Header header) {

@@ -2,7 +2,9 @@ package akkord.protocol.door.amqp.v10.message;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.door.amqp.v10.codec.AmqpException;
 import akkord.protocol.door.amqp.v10.codec.Codec;
+import akkord.protocol.door.amqp.v10.codec.Encoded;
 import akkord.protocol.queue.field.MessageFields;
 import akkord.protocol.queue.field.Property;
 import akkord.protocol.queue.field.Unsigned;
@@ -26,6 +28,9 @@ public final class OutgoingMessage {
 
     private static final long UINT_MAX = 0xffff_ffffL;
 
+    /** A larger section is not decoded again, since its objects take many times its size. */
+    private static final int EXACT_BYTES_MAX = 256 << 10;
+
     private final QueueDelivery delivery;
     private final MessageFields fields;
 
@@ -45,13 +50,35 @@ public final class OutgoingMessage {
         encoder.writeObject(out, state, header());
         Map<String, @Nullable Object> annotations = new LinkedHashMap<>(fields.annotations());
         annotations.remove(IncomingMessage.REPLY_ADDRESS);
-        FieldValues.writeMap(out, state, SectionType.MESSAGE_ANNOTATIONS, annotations);
+        annotations.remove(IncomingMessage.exactName(SectionType.MESSAGE_ANNOTATIONS));
+        annotations.remove(IncomingMessage.exactName(SectionType.APPLICATION_PROPERTIES));
+        writeMap(out, state, SectionType.MESSAGE_ANNOTATIONS, annotations);
         Properties properties = properties();
         if (!properties.isEmpty()) encoder.writeObject(out, state, properties);
-        FieldValues.writeMap(out, state, SectionType.APPLICATION_PROPERTIES, fields.headers());
+        writeMap(out, state, SectionType.APPLICATION_PROPERTIES, fields.headers());
         Body body =
                 new Body(fields.text(Property.BODY_FORMAT), delivery.message().body());
         return Codec.bytes(out).concat(body.sections());
+    }
+
+    private void writeMap(
+            ProtonBuffer out, EncoderState state, SectionType type, Map<String, @Nullable Object> values) {
+        if (fields.annotations().get(IncomingMessage.exactName(type)) instanceof ByteString exact
+                && holds(exact, type, values)) out.writeBytes(exact.toByteArray());
+        else FieldValues.writeMap(out, state, type, values);
+    }
+
+    /** Whether the bytes are one section with these values. Any producer can write them, and a dead letter has gained values. */
+    private static boolean holds(ByteString section, SectionType type, Map<String, @Nullable Object> values) {
+        try {
+            return !section.isEmpty()
+                    && section.size() <= EXACT_BYTES_MAX
+                    && Encoded.check(section, 0) == section.size()
+                    && SectionType.at(section, 0) == type
+                    && FieldValues.readMap(section).values().equals(values);
+        } catch (AmqpException malformed) {
+            return false;
+        }
     }
 
     /** The value of an identifier in a JMS selector; null if the message has none. */

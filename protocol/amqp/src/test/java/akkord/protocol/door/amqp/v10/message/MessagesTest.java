@@ -138,6 +138,18 @@ class MessagesTest {
     }
 
     @Test
+    void sectionsThatHeadersCannotHoldAreSentAsTheyCame() {
+        for (Object section : List.of(
+                new ApplicationProperties(Map.of()),
+                new ApplicationProperties(Map.of("price", new Decimal64(0x31c0000000000001L))),
+                new MessageAnnotations(Map.of(Symbol.valueOf("x-a"), Map.of(1, new int[] {1, 2}))))) {
+            ByteString message =
+                    encode(new Header().setFirstAcquirer(true).setDeliveryCount(0), section, new AmqpValue<>(1));
+            assertThat(hex(stored(message).encode())).isEqualTo(hex(message));
+        }
+    }
+
+    @Test
     void aListWithANullCanBeSent() {
         Map<String, Object> headers = Map.of("list", Arrays.asList(1, null));
         QueueMessage message =
