@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -209,7 +210,9 @@ public final class DoorConnection {
         encryption = Objects.requireNonNull(listening.tls(), "the listener has no TLS")
                 .server(channel.alloc());
         encryption.handshakeFuture().addListener(done -> {
-            if (!done.isSuccess()) abort("TLS failed: " + ChannelTls.reason(done.cause()));
+            // A load balancer's health check only connects and disconnects, which is not worth a line in the log.
+            if (done.cause() instanceof IOException && !(done.cause() instanceof SSLException)) channel.close();
+            else if (!done.isSuccess()) abort("TLS failed: " + ChannelTls.reason(done.cause()));
         });
         channel.pipeline().addAfter(UNSENT, null, encryption);
     }
