@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.services.node.OwnServices;
 import akkord.system.door.LineDoor;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
@@ -217,6 +218,19 @@ class LayeringTest {
                                 "..services.access",
                                 "..services.rights",
                                 "..services.common")))
+                .check(OURS);
+    }
+
+    @Test
+    void onlyTheMqttDoorHasTheNodesOwnRights() {
+        noClasses()
+                .that()
+                .resideInAPackage("akkord.protocol.door..")
+                .and()
+                .resideOutsideOfPackage("..door.mqtt..")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(OwnServices.class)
                 .check(OURS);
     }
 

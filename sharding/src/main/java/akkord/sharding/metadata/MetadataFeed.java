@@ -11,6 +11,7 @@ import akkord.protocol.controller.UpdatePacking;
 import akkord.protocol.controller.UpdateParts;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.time.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -121,7 +122,8 @@ public final class MetadataFeed {
         long stateBytesMax = NodeMemory.state(context.getSystem()).limits().bytesMax();
         if (controller != null) controller.tell(new ControllerCommand.Subscribe(nodeId, updates, stateBytesMax));
         timers.startSingleTimer(Tick.SUBSCRIBE, pause);
-        pause = pause.compareTo(subscribeRetry.multipliedBy(PAUSE_FACTOR_MAX)) < 0 ? pause.multipliedBy(2) : pause;
+        pause = Backoff.of(subscribeRetry, subscribeRetry.multipliedBy(PAUSE_FACTOR_MAX))
+                .after(pause);
         return Behaviors.same();
     }
 

@@ -22,7 +22,7 @@ import akkord.protocol.partition.LogFolders;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
-import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.share.ShareAccess;
 import akkord.protocol.transaction.TransactionAccess;
 import java.net.InetAddress;
@@ -40,7 +40,7 @@ final class KafkaPort {
     private KafkaPort() {}
 
     /** @param services not awaited here, so that the door is prepared while they are built */
-    static Door prepare(NodeParts node, Supplier<NodeServices> services) {
+    static Door prepare(NodeParts node, Supplier<OwnServices> services) {
         LiveSettings live = node.context().settings();
         KafkaDoor.Prepared prepared = KafkaDoor.prepare(
                 inside(node, services),
@@ -48,7 +48,7 @@ final class KafkaPort {
         return () -> prepared.bind(node.listeners().ports()).thenApply(OpenPort::new);
     }
 
-    private static NodeView inside(NodeParts node, Supplier<NodeServices> services) {
+    private static NodeView inside(NodeParts node, Supplier<OwnServices> services) {
         DoorContext context = node.context();
         return new NodeView(
                 context.nodeId(),
@@ -110,7 +110,7 @@ final class KafkaPort {
             MemoryBudget memory,
             BatchValidator validator,
             Supplier<JournalQuorum> journal,
-            Supplier<NodeServices> services)
+            Supplier<OwnServices> services)
             implements KafkaDoorContext {
 
         @Override

@@ -3,7 +3,7 @@ package akkord.sharding.node;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.services.mirror.MirrorServices;
 import akkord.protocol.services.node.DoorContext;
-import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.services.queue.wiring.QueueServices;
 import akkord.protocol.services.sql.SqlServices;
 import akkord.protocol.services.wiring.CoreServices;
@@ -16,7 +16,7 @@ final class NodeModules {
     final QueueServices queues;
     final MirrorServices mirrors;
     final SqlServices sql;
-    private final NodeServices forDoors;
+    private final OwnServices forDoors;
 
     NodeModules(ActorSystem<?> system, DoorContext context) {
         ServiceParts parts = new ServiceParts(system, context, this::forDoors);
@@ -27,7 +27,7 @@ final class NodeModules {
         forDoors = core.collect(mirrors, sql);
     }
 
-    NodeServices forDoors() {
+    OwnServices forDoors() {
         return forDoors;
     }
 }

@@ -8,7 +8,7 @@ import akkord.protocol.net.DoorListener;
 import akkord.protocol.net.DoorPort;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
-import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.websocket.WebSocketEndpoint.MessageType;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -20,7 +20,7 @@ public final class MqttDoor implements Door, Door.Open {
     private final Broker broker;
     private final DoorListener listener;
 
-    private MqttDoor(NodeServices services, DoorContext node, DoorPort port) {
+    private MqttDoor(OwnServices services, DoorContext node, DoorPort port) {
         Broker own = new Broker(services, node.nodeId(), node.metadata(), node.settings(), node.version());
         broker = own;
         listener =
@@ -30,7 +30,7 @@ public final class MqttDoor implements Door, Door.Open {
         listener.httpEndpoint().ifPresent(services::addWebSocket);
     }
 
-    public static Door prepare(NodeServices services, DoorContext node, DoorPort port) {
+    public static Door prepare(OwnServices services, DoorContext node, DoorPort port) {
         return new MqttDoor(services, node, port);
     }
 

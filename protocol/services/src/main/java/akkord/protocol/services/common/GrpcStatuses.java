@@ -14,8 +14,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,7 +159,7 @@ public final class GrpcStatuses {
 
     /** The refusal for a failed call. An unexpected exception is logged and reported with a generic message. */
     public static Refusal refusal(Throwable failure) {
-        Throwable cause = cause(failure);
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof RefusedException refused) return refused.refusal();
         if (cause instanceof TimeoutException)
             return new Refusal(
@@ -172,12 +170,12 @@ public final class GrpcStatuses {
 
     /** The trailers that end a failed call. */
     public static Trailers trailers(Throwable failure) {
-        return new Trailers(status(cause(failure)));
+        return new Trailers(status(Stages.cause(failure)));
     }
 
     /** The status for a failure of any service. An unexpected exception is logged. */
     public static Status of(Throwable failure) {
-        return status(cause(failure));
+        return status(Stages.cause(failure));
     }
 
     static Status status(Throwable cause) {
@@ -193,10 +191,5 @@ public final class GrpcStatuses {
 
         Refusal refusal = refusal(cause);
         return code(refusal.code()).toStatus().withDescription(refusal.message());
-    }
-
-    /** Unwraps {@link CompletionException} and {@link ExecutionException}. */
-    public static Throwable cause(Throwable failure) {
-        return Stages.cause(failure);
     }
 }

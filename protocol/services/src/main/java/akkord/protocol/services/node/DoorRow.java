@@ -16,6 +16,6 @@ public record DoorRow(String name, boolean isOn, Preparation prepare) {
     public interface Preparation {
 
         /** @param services blocks until the services exist; they are built on another thread at the same time */
-        Door prepare(Supplier<NodeServices> services);
+        Door prepare(Supplier<OwnServices> services);
     }
 }

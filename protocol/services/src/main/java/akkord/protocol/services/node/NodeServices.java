@@ -7,7 +7,6 @@ import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.metadata.MetadataCache;
-import akkord.protocol.queue.DurableSettings;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.authentication.AuthenticationException;
 import akkord.protocol.security.listener.ListenerSecurity;
@@ -21,13 +20,10 @@ import akkord.protocol.services.access.Logins;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.Clients;
-import akkord.protocol.services.client.OwnWrites;
-import akkord.protocol.services.client.Routing;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.fanout.SharedReader;
-import akkord.protocol.services.produce.Routers;
 import akkord.protocol.services.rights.MethodRights;
 import akkord.protocol.services.rights.MethodRow;
+import akkord.protocol.time.Stages;
 import akkord.protocol.websocket.WebSocketEndpoint;
 import com.google.common.base.Suppliers;
 import io.grpc.Status;
@@ -47,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * What a door gets from its node. It collects the services of all modules, and hands them out behind their rights, as a {@link Client}.
  * Any thread.
  */
-public final class NodeServices {
+public sealed class NodeServices permits OwnServices {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
 
@@ -60,23 +56,20 @@ public final class NodeServices {
     private final HealthService health;
     private final List<WebSocketEndpoint> webSockets = new CopyOnWriteArrayList<>();
     private final Supplier<SharedReader> sharedReader;
-    private final OwnWrites ownWrites;
     private volatile Mqtt mqtt = refusing(
             Mqtt.class, "MQTT is off on this node: start it with --mqtt-port 1883, or call a node that serves MQTT");
 
     public NodeServices(
             ActorSystem<?> system,
-            DoorContext context,
+            DoorSecurity security,
             List<ServiceModule> modules,
             GuardContext guards,
             Clients clients,
-            OwnWrites ownWrites,
             Fetch fetch) {
         this.system = system;
         this.clients = clients;
-        this.ownWrites = ownWrites;
-        security = context.security();
-        metadata = context.metadata();
+        this.security = security;
+        metadata = guards.metadata();
         List<Service<?>> all = new ArrayList<>();
         modules.forEach(module -> all.addAll(module.services()));
         all.add(Service.perCaller(Mqtt.name, Mqtt.class, caller -> mqtt));
@@ -112,7 +105,7 @@ public final class NodeServices {
     public CompletionStage<Client> logIn(ListenerSecurity listener, LoginRequest request) {
         return logins(listener).check(request).handle((login, failure) -> {
             if (failure == null) return client(login);
-            if (GrpcStatuses.cause(failure) instanceof AuthenticationException refused)
+            if (Stages.cause(failure) instanceof AuthenticationException refused)
                 LOG.info("refusing the login of {}: {}", request.address().getHostAddress(), refused.reason());
             throw CallFailure.of(Logins.refusal(failure));
         });
@@ -127,14 +120,8 @@ public final class NodeServices {
         return clients.of(guarded.of(login));
     }
 
-    /** Has the node's own rights and no quotas. For a door's stored state, and for a door that checks rights itself. */
-    public Client ownClient() {
+    Client ownClient() {
         return client(Login.permanent(Caller.node(InetAddress.getLoopbackAddress()), ""));
-    }
-
-    /** Checks no rights. */
-    public OwnWrites ownWrites() {
-        return ownWrites;
     }
 
     /** The MQTT door gives its implementation of the service. Calls reach it behind their rows of {@link MethodRights}. */
@@ -173,17 +160,7 @@ public final class NodeServices {
         return List.copyOf(webSockets);
     }
 
-    /** Each result has its own turn for rules that go round robin. */
-    public Routing routing() {
-        Routers routers = new Routers(partition -> false);
-        return (topic, record) -> routers.of(topic).applyAsInt(record);
-    }
-
     public HealthService health() {
         return health;
-    }
-
-    public DurableSettings durableSettings() {
-        return ServiceSettings.forQueues(system.settings().config());
     }
 }

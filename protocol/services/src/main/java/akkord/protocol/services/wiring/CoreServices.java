@@ -53,7 +53,7 @@ import akkord.protocol.services.monitor.MonitorContext;
 import akkord.protocol.services.monitor.MonitorService;
 import akkord.protocol.services.monitor.MonitorSettings;
 import akkord.protocol.services.node.DoorContext;
-import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.services.node.ServiceModule;
 import akkord.protocol.services.payload.PayloadsService;
 import akkord.protocol.services.produce.BatchesService;
@@ -103,11 +103,11 @@ public final class CoreServices implements ServiceModule {
     }
 
     /** Collects these services, those of the queues and those of {@code others} for the doors. */
-    public NodeServices collect(ServiceModule... others) {
+    public OwnServices collect(ServiceModule... others) {
         List<ServiceModule> all =
                 Stream.concat(Stream.of(this, queues), Stream.of(others)).toList();
         Clients clients = new Clients(system, queues::queues, queues);
-        return new NodeServices(system, context, all, parts.guards, clients, parts.produce, parts.fetch);
+        return new OwnServices(system, context, all, parts.guards, clients, parts.produce, parts.fetch);
     }
 
     @Override

@@ -10,7 +10,7 @@ import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fetch.RemoteFetch;
 import akkord.protocol.services.node.DoorContext;
-import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.services.node.ServiceSettings;
 import akkord.protocol.services.produce.ProduceCall;
 import akkord.protocol.services.produce.ProduceContext;
@@ -33,13 +33,13 @@ public final class ServiceParts {
     public final GuardContext guards;
 
     /** The services of all modules, for a service that calls others. Not available until all modules are built. */
-    public final Supplier<NodeServices> collected;
+    public final Supplier<OwnServices> collected;
 
     final ServiceSettings settings;
     final LeaderReads leaders;
     final ProduceContext writing;
 
-    public ServiceParts(ActorSystem<?> system, DoorContext context, Supplier<NodeServices> collected) {
+    public ServiceParts(ActorSystem<?> system, DoorContext context, Supplier<OwnServices> collected) {
         this.system = system;
         this.context = context;
         this.collected = collected;

@@ -20,9 +20,9 @@ import akkord.protocol.net.KeepAlive;
 import akkord.protocol.services.access.LoginRequest;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
-import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.time.Stages;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
@@ -286,7 +286,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
     @Override
     public void onFailure(@Nullable String receipt, Throwable failure) {
         writeReceipts();
-        Throwable cause = GrpcStatuses.cause(failure);
+        Throwable cause = Stages.cause(failure);
         Status.Code code;
         if (cause instanceof StompException own) code = own.code();
         else {

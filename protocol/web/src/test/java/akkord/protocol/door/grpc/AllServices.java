@@ -3,7 +3,7 @@ package akkord.protocol.door.grpc;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.services.mirror.MirrorServices;
 import akkord.protocol.services.node.DoorContext;
-import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.services.queue.wiring.QueueServices;
 import akkord.protocol.services.sql.SqlServices;
 import akkord.protocol.services.wiring.CoreServices;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 final class AllServices {
 
     final CoreServices core;
-    private final NodeServices forDoors;
+    private final OwnServices forDoors;
 
     AllServices(ActorSystem<?> system, DoorContext context) {
         ServiceParts parts = new ServiceParts(system, context, this::forDoors);
@@ -22,7 +22,7 @@ final class AllServices {
         forDoors = core.collect(new MirrorServices(parts), new SqlServices(parts));
     }
 
-    NodeServices forDoors() {
+    OwnServices forDoors() {
         return forDoors;
     }
 

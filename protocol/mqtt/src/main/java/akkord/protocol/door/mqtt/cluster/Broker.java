@@ -23,7 +23,7 @@ import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.FanOut;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.NameIndex;
-import akkord.protocol.services.node.NodeServices;
+import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.MoreExecutors;
@@ -50,7 +50,7 @@ public final class Broker {
     /** The index of recent messages takes up to this fraction of the memory budget. */
     private static final int INDEX_BUDGET_DIVISOR = 16;
 
-    private final NodeServices services;
+    private final OwnServices services;
     private final ActorSystem<?> system;
     private final MetadataCache metadata;
     private final MemoryBudget memory;
@@ -83,7 +83,7 @@ public final class Broker {
 
     private CompletionStage<Void> announcing = CompletableFuture.completedFuture(null);
 
-    public Broker(NodeServices services, int nodeId, MetadataCache metadata, LiveSettings live, String version) {
+    public Broker(OwnServices services, int nodeId, MetadataCache metadata, LiveSettings live, String version) {
         systemTopics = new SystemTopics(metrics, version);
         this.services = services;
         this.metadata = metadata;
@@ -204,7 +204,7 @@ public final class Broker {
         });
     }
 
-    public NodeServices services() {
+    public OwnServices services() {
         return services;
     }
 

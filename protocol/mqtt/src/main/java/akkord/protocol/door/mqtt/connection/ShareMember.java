@@ -8,6 +8,7 @@ import akkord.protocol.services.queue.DeliveryBuffer;
 import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.Subscription;
+import akkord.protocol.time.Backoff;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class ShareMember {
     private @Nullable DeliveryBuffer waiting;
 
     private @Nullable Subscription subscription;
-    private int backoffFactor = 1;
+    private long pauseMillis;
     private int unacknowledged;
     private boolean isLeaving;
 
@@ -47,7 +48,7 @@ final class ShareMember {
                             else if (isLeaving || !buffer.equals(waiting)) consumer.closeAndRelease();
                             else {
                                 subscription = consumer;
-                                backoffFactor = 1;
+                                pauseMillis = 0;
                                 loop.wake();
                             }
                         },
@@ -97,7 +98,7 @@ final class ShareMember {
     }
 
     private void joinLater() {
-        loop.after(retryMillis * backoffFactor, this::join);
-        backoffFactor = Math.min(BACKOFF_FACTOR_MAX, 2 * backoffFactor);
+        pauseMillis = new Backoff(retryMillis, retryMillis * BACKOFF_FACTOR_MAX).after(pauseMillis);
+        loop.after(pauseMillis, this::join);
     }
 }

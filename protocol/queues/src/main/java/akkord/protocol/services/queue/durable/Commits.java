@@ -18,6 +18,7 @@ import akkord.protocol.queue.keeper.Sync;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.transaction.TransactionPosition;
+import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -250,7 +251,7 @@ final class Commits {
                     .whenComplete((done, failed) -> {
                         // these consumers cannot know whether they hold the messages
                         if (failed != null)
-                            prepared.forEach(each -> each.consumer().cancel(GrpcStatuses.cause(failure)));
+                            prepared.forEach(each -> each.consumer().cancel(Stages.cause(failure)));
                     });
         }
 

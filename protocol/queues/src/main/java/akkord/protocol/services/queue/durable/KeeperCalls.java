@@ -11,6 +11,7 @@ import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
 import io.grpc.Status;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +29,7 @@ final class KeeperCalls {
     }
 
     static boolean isTransient(Throwable failure) {
-        return GrpcStatuses.cause(failure) instanceof RefusedException refused
+        return Stages.cause(failure) instanceof RefusedException refused
                 && (refused.refusal().code() == ErrorCode.REQUEST_TIMED_OUT
                         || GrpcStatuses.of(refused).getCode() == Status.Code.UNAVAILABLE);
     }
