@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-net</artifactId></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
