@@ -65,6 +65,7 @@
     <protonj2.version>1.5.0</protonj2.version>
     <artemis.version>2.57.0</artemis.version>
     <re2j.version>1.8</re2j.version>
+    <mvstore.version>2.3.232</mvstore.version>
     <guava.version>33.7.2-jre</guava.version>
     <lz4.version>1.11.4</lz4.version>
     <snappy.version>1.1.10.12</snappy.version>
@@ -132,6 +133,7 @@
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${rabbitmq-client.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>${mvstore.version}</version></dependency>
       <dependency><groupId>org.apache.qpid</groupId><artifactId>protonj2</artifactId><version>${protonj2.version}</version></dependency>
       <!-- The parser of selectors needs only a string class of artemis-commons. -->
       <dependency>

@@ -3,6 +3,7 @@
 
 MQTT_MESSAGES="${MQTT_MESSAGES:-300000}"   # messages or deliveries in each case, after as many to warm up
 MQTT_CLIENTS="${MQTT_CLIENTS:-10000}"      # idle connections; needs as many open files
+MQTT_DEVICES="${MQTT_DEVICES:-100000}"     # offline sessions, each with a retained message
 
 mqtt_case() { # broker, pid, case
   local before
@@ -28,6 +29,25 @@ mqtt_idle() {
   wait "$IDLE_PID"
 }
 
+# The second start ends when every shard is loaded, which the list of clients needs.
+mqtt_fleet() {
+  local options="${AKKORD_JVM_OPTS:-} -Dakkord.mqtt.port=$MQTT_PORT" attempts=0
+  AKKORD_JVM_OPTS="$options" start_akkord "$WORK/data"
+  client Mqtt "$MQTT_PORT" fleet "$MQTT_DEVICES" >/dev/null
+  cpu_seconds "$NODE" >>"$WORK/mqtt-fleet-cpu"
+  echo $(($(live_heap_bytes "$NODE") >> 20)) >>"$WORK/mqtt-fleet-heap"
+  du -sm "$WORK/data/log/mqtt-cache" | cut -f1 >>"$WORK/mqtt-fleet-cache"
+  du -smc "$WORK"/data/log/__mqtt* | tail -1 | cut -f1 >>"$WORK/mqtt-fleet-log"
+  end KILL "$NODE"
+  AKKORD_JVM_OPTS="$options" start_akkord "$WORK/data"
+  until "$HOME_OF_AKKORD/bin/akkord" mqtt clients --prefix device-0 --server "127.0.0.1:$GRPC_PORT" >/dev/null 2>&1; do
+    ((++attempts < 30)) || die "the node has not loaded its shards"
+  done
+  cpu_seconds "$NODE" >>"$WORK/mqtt-fleet-start"
+  end TERM "$NODE"
+  rm -rf "$WORK/data"
+}
+
 mqtt() {
   local round broker name pid
   for ((round = 1; round <= ROUNDS; round++)); do
@@ -38,6 +58,7 @@ mqtt() {
     mqtt_idle
     end TERM "$NODE"
     rm -rf "$WORK/data"
+    mqtt_fleet
     [ -n "${MOSQUITTO:-}" ] || continue
     printf 'listener %s 127.0.0.1\nallow_anonymous true\nconnection_messages false\nset_tcp_nodelay true\n' "$MQTT_PORT" >"$WORK/mosquitto.conf"
     "$MOSQUITTO" -c "$WORK/mosquitto.conf" >"$WORK/mosquitto.log" 2>&1 &
@@ -55,4 +76,7 @@ mqtt() {
   done
   result "MQTT, $MQTT_CLIENTS clients reconnect and subscribe" s "$WORK/mqtt-reconnect"
   result "MQTT, heap of an idle subscribed connection" bytes "$WORK/mqtt-heap"
+  result "MQTT, CPU for $MQTT_DEVICES devices that connect, subscribe, retain and leave" s "$WORK/mqtt-fleet-cpu"
+  for name in heap cache log; do result "MQTT, $name with those devices" MiB "$WORK/mqtt-fleet-$name"; done
+  result "MQTT, CPU for a start with those devices" s "$WORK/mqtt-fleet-start"
 }

@@ -20,6 +20,7 @@ import java.util.function.BooleanSupplier;
  * Mqtt PORT publish MESSAGES     100 publishers at QoS 1, each with one message outstanding; prints messages a second
  * Mqtt PORT fan-out DELIVERIES   one publisher, 1,000 subscribers at QoS 0, one message at a time; prints deliveries a second
  * Mqtt PORT connect CLIENTS      persistent sessions connect at once and subscribe; prints the seconds, and stays until its input ends
+ * Mqtt PORT fleet DEVICES        each device connects, subscribes, retains a message and leaves, 500 at a time; prints the seconds
  * </pre>
  */
 public final class Mqtt {
@@ -34,6 +35,7 @@ public final class Mqtt {
     private final InetSocketAddress server;
     private final long[] received = new long[16];
     private long publishesLeft;
+    private boolean leavesAtPubAck;
 
     private final class Client {
         final SocketChannel channel = SocketChannel.open();
@@ -47,7 +49,8 @@ public final class Mqtt {
             first.write(packet(0x10, text("MQTT"), new byte[] {4, (byte) (isPersistent ? 0 : 2), 2, 0}, text(id)));
             if (filter != null) first.write(packet(0x82, new byte[] {0, 1}, text(filter), new byte[] {(byte) qos}));
             hello = first.toByteArray();
-            message = filter == null ? packet(0x32, text("load/" + id), new byte[] {0, 1}, PAYLOAD) : null;
+            message = filter == null ? packet(0x32, text("load/" + id), new byte[] {0, 1}, PAYLOAD)
+                    : packet(0x33, text(id + "/state"), new byte[] {0, 2}, PAYLOAD);
             channel.configureBlocking(false).register(selector, SelectionKey.OP_CONNECT, this);
             if (channel.setOption(StandardSocketOptions.TCP_NODELAY, true).connect(server)) greet();
         }
@@ -72,6 +75,9 @@ public final class Mqtt {
                 if (type == CONNACK && input.get(end - 1) != 0) throw new IOException("the broker has refused a connection");
                 input.position(end);
                 received[type]++;
+                if (type == SUBACK && leavesAtPubAck) write(message);
+                // A reset leaves no port in TIME_WAIT.
+                if (type == PUBACK && leavesAtPubAck) channel.setOption(StandardSocketOptions.SO_LINGER, 0).close();
                 if (type == PUBACK && publishesLeft-- > 0) write(message);
             }
             input.compact();
@@ -88,6 +94,7 @@ public final class Mqtt {
         switch (arguments[1]) {
             case "publish" -> load.publish(count);
             case "fan-out" -> load.fanOut(count);
+            case "fleet" -> load.fleet(count);
             default -> load.connect(count);
         }
     }
@@ -126,6 +133,18 @@ public final class Mqtt {
         runUntil(() -> received[SUBACK] == clients);
         System.out.printf("%.1f%n", (System.nanoTime() - start) / 1e9);
         System.in.readAllBytes();
+    }
+
+    private void fleet(int devices) throws IOException {
+        long start = System.nanoTime();
+        leavesAtPubAck = true;
+        for (int number = 0; number < devices; number++) {
+            int gone = number - 500;
+            runUntil(() -> received[PUBACK] > gone);
+            new Client("device-" + number, true, "devices/" + number + "/commands", 1);
+        }
+        runUntil(() -> received[PUBACK] == devices);
+        System.out.printf("%.1f%n", (System.nanoTime() - start) / 1e9);
     }
 
     private void runUntil(BooleanSupplier isDone) throws IOException {

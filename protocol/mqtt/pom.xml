@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-services</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-net</artifactId></dependency>
+    <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId></dependency>
   </dependencies>
 
   <build>

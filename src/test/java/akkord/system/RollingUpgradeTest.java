@@ -30,19 +30,24 @@ class RollingUpgradeTest {
     Path folder;
 
     private final List<String> read = new ArrayList<>();
+    private final MqttFleet fleet = new MqttFleet(3);
+    private boolean hasMqtt;
 
     @ParameterizedTest
     @EnumSource
     void nothingIsLostWhileNodesGoForwardAndOneGoesBack(ReleasedBuild release) throws Exception {
         Path released = release.home();
+        hasMqtt = release.featureLevel >= 4;
         boolean atLevelThree = release.featureLevel >= 3;
         String[] options = atLevelThree ? LevelThreeData.withOptions(NO_DELAY) : new String[] {NO_DELAY};
-        try (RunningCluster cluster = RunningCluster.builtIn(released, folder, 3, options);
+        try (RunningCluster cluster = RunningCluster.builtIn(
+                        released, folder, 3, node -> hasMqtt ? fleet.options(node, options) : options);
                 PromisedLoad load = new PromisedLoad(new ReplicatedTopic(cluster, 3, 3, 2), PAUSE_NANOS);
                 ClusterContents contents = new ClusterContents(load.topic.servers())) {
             RunningNode first = cluster.node(1);
             RunningNode second = cluster.node(2);
             contents.create("lines", 3, Map.of());
+            if (hasMqtt) fleet.subscribe();
             if (atLevelThree) new LevelThreeData(contents).write();
             else first.run("cluster", "upgrade").refused("newer version");
 
@@ -53,7 +58,8 @@ class RollingUpgradeTest {
             replace(second, Akkord.home(), load, contents);
             awaitUpgradable(first, release);
 
-            upgradeWithKafkasTool(first);
+            if (hasMqtt) fleet.outlives(() -> upgradeWithKafkasTool(first));
+            else upgradeWithKafkasTool(first);
             if (atLevelThree) new LevelThreeData(contents).checkAndContinue();
             new BackedUpTransactions(first, contents).areWholeAndInStepWithTheirGroup(folder.resolve("backups"), 1);
             isRefused(
@@ -74,6 +80,7 @@ class RollingUpgradeTest {
         RunningNode other = load.topic.another(node);
         aGroupGoesOn(node, other, contents);
         aGroupGoesOn(other, node, contents);
+        if (hasMqtt) fleet.goesOn();
     }
 
     /** Over gRPC, where nodes pass records on to each other. Beside the released build a change of leader refuses a write. */

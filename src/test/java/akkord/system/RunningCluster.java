@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -59,8 +60,14 @@ final class RunningCluster implements AutoCloseable {
 
     /** Of the build in another checkout. */
     static RunningCluster builtIn(Path checkout, Path folder, int count, String... options) {
+        return builtIn(checkout, folder, count, number -> options);
+    }
+
+    /** @param options by the node's number */
+    static RunningCluster builtIn(Path checkout, Path folder, int count, IntFunction<String[]> options) {
         RunningCluster cluster = new RunningCluster(folder);
-        for (int number = 1; number <= count; number++) cluster.add(options).builtIn(checkout);
+        for (int number = 1; number <= count; number++)
+            cluster.add(options.apply(number)).builtIn(checkout);
         return cluster.startAll();
     }
 

@@ -119,7 +119,7 @@ class SafeDefaultsTest {
                         .all(),
                 admin.deleteRecords(Map.of(new TopicPartition(STATE, 0), RecordsToDelete.beforeOffset(-1)))
                         .all(),
-                admin.createPartitions(Map.of(STATE, NewPartitions.increaseTo(2)))
+                admin.createPartitions(Map.of(STATE, NewPartitions.increaseTo(20)))
                         .all(),
                 set("cleanup.policy", "delete")))
             assertThatThrownBy(change::get).hasCauseInstanceOf(PolicyViolationException.class);
@@ -179,10 +179,8 @@ class SafeDefaultsTest {
     }
 
     private static void awaitThreeInSync(String topic) {
-        Eventually.holds(
-                topic + " has three replicas in sync",
-                PATIENCE,
-                () -> describe(topic).partitions().get(0).isr().size() == 3);
+        Eventually.holds(topic + " has three replicas in sync", PATIENCE, () -> describe(topic).partitions().stream()
+                .allMatch(partition -> partition.isr().size() == 3));
     }
 
     private static TopicDescription describe(String topic) throws Exception {

@@ -90,6 +90,19 @@ class LikeMosquittoTest {
     }
 
     @Test
+    void theSameSessionsAndMessagesExpire() {
+        // The histories of the other test have the topics of their own seeds.
+        long seed = -1 - Long.getLong("akkord.mosquitto.seed", 0);
+        try (RandomHistory theirs = new RandomHistory(MOSQUITTO_PORT, LikeMosquittoTest::setAcl, seed);
+                RandomHistory ours = new RandomHistory(PORT, LikeMosquittoTest::setRule, seed)) {
+            theirs.beginExpiry();
+            ours.beginExpiry();
+
+            assertThat(ours.endExpiry()).isEqualTo(theirs.endExpiry()).anyMatch(line -> line.contains("present false"));
+        }
+    }
+
+    @Test
     void aBridgeWithItsDefaultsDoublesNothingAndKeepsRetainedValuesCurrent() {
         try (MqttSocket centre = MqttSocket.open(PORT).connect(client("")).subscribe("site/#", 1);
                 MqttSocket edge =

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients fill the limits of a node with the default settings, and the other clients go on. */
+/** Clients fill the limits of a node, and the other clients go on. */
 @Tag("faults")
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("mqtt")
@@ -46,6 +46,8 @@ class MqttLimitsTest {
                 heapMebibytes + "m",
                 folder.resolve("node"),
                 "--mqtt-port=" + port,
+                "-Dakkord.mqtt.sessions-size-max=" + limit,
+                "-Dakkord.mqtt.retained-size-max=" + limit,
 
                 // The threads of this test may get no processor for seconds.
                 "-Dakkord.memory.stalled-after=120s")) {

@@ -567,6 +567,18 @@ class MqttTest {
     }
 
     @Test
+    void aBacklogHasTheValuesOfDifferentClientsInTheirOrderAlthoughTheyAreInSeveralPartitions() {
+        connect(client("heater").persistent()).subscribe("heater/set", 1).disconnect();
+        List<MqttSocket> panels = numbers(6).stream()
+                .map(number -> connect(client("panel" + number)))
+                .toList();
+        for (int number = 0; number < 30; number++)
+            panels.get(number % panels.size()).publish("heater/set", "" + number, 1, number % 5 == 0);
+
+        assertThat(connect(client("heater").persistent()).payloads(30)).isEqualTo(numbers(30));
+    }
+
+    @Test
     void theRetainedValueIsTheOneThatSubscribersGotLast() {
         int topics = 500;
         MqttSocket watcher = connect(client("")).subscribe("race/+", 1);

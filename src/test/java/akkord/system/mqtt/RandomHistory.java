@@ -23,6 +23,7 @@ final class RandomHistory implements AutoCloseable {
     private static final String RULED_TOPIC = "b/2";
     private static final List<List<String>> FILTERS =
             List.of(List.of("a/#", "b/+"), List.of("+/1", "+/2", "a"), List.of("a/1", "a/2", "b/#"));
+    private static final int SLEEPERS = 12;
     private static final Duration WITHIN = Duration.ofSeconds(90);
 
     /** The broker's way to deny one topic to all clients, or to allow it again. It may take effect later. */
@@ -87,6 +88,43 @@ final class RandomHistory implements AutoCloseable {
             else if (choice < 54) share(socket);
             else publish(device, socket);
         }
+        return seen;
+    }
+
+    /** Leaves sessions, and waiting and retained messages behind, some for a second and some for an hour. */
+    void beginExpiry() {
+        for (int number = 0; number < SLEEPERS; number++)
+            MqttSocket.open(port)
+                    .connect(client(root + "sleeper" + number).expiring(number == 0 ? 3600 : secondOrHour()))
+                    .subscribe(root + "timed/+", 1)
+                    .disconnect();
+        for (int number = 0; number < SLEEPERS; number++)
+            monitor.write(monitor.publishPacket(
+                            root + "timed/" + number,
+                            "timed" + number,
+                            2 | random.nextInt(2),
+                            1,
+                            Bytes.of(0x02).four(secondOrHour())))
+                    .response();
+        MqttSocket.open(port)
+                .connect(client(root + "clock").persistent().will(root + WILL_TOPIC, "three seconds", 3))
+                .close();
+    }
+
+    /** A delayed will shows that the second has passed by the broker's clock. */
+    List<String> endExpiry() {
+        seen.add("the will says " + monitor.message().payload);
+        for (int number = 0; number < SLEEPERS; number++)
+            try (MqttSocket sleeper = MqttSocket.open(port)
+                    .connect(client(root + "sleeper" + number).persistent())) {
+                boolean isPresent = sleeper.connAck().isSessionPresent;
+                if (!isPresent) sleeper.subscribe(root + "timed/+", 1);
+                sleeper.publish(root + "timed/end", "end" + number);
+                List<String> payloads = new ArrayList<>();
+                while (!payloads.contains("end" + number)) payloads.addAll(sleeper.payloads(1));
+                seen.add("session present " + isPresent + ", gets "
+                        + payloads.stream().sorted().toList());
+            }
         return seen;
     }
 
@@ -244,5 +282,9 @@ final class RandomHistory implements AutoCloseable {
 
     private String anyOf(List<String> all) {
         return all.get(random.nextInt(all.size()));
+    }
+
+    private int secondOrHour() {
+        return random.nextBoolean() ? 1 : 3600;
     }
 }

@@ -44,7 +44,7 @@ public enum Feature {
     QUEUE_COMPACTION(5, "removing settled messages behind an unsettled one"),
     QUEUE_COPIES(5, "queues that recognize a repeated dead letter"),
     QUEUE_COMMITS(5, "atomic commits of messages and acknowledgements in queues"),
-    MQTT_RETAINED_FROM_LOG(5, "MQTT's retained messages in the order of their topic"),
+    MQTT_SHARDS(5, "MQTT's sessions and retained messages in shards"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes"),
     GROWING_REPLICAS(5, "adding replicas to queues and internal topics when the cluster grows"),
     ENCRYPTED_MIRROR_LOGINS(5, "encrypting the logins of mirrors in the journal"),

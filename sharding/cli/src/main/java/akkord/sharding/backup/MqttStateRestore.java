@@ -7,6 +7,7 @@ import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.RestoredState;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.MqttOffset;
 import akkord.protocol.grpc.v1.NewRecord;
@@ -20,7 +21,7 @@ import java.util.function.BiFunction;
 /** Restores MQTT's state topic, with its positions translated as the offsets of groups are. */
 final class MqttStateRestore {
 
-    private final RestoredState state = new RestoredState();
+    private BackupTopic stateTopic = BackupTopic.getDefaultInstance();
     private final Map<TopicId, String> formerNames = new HashMap<>();
     private final Map<String, TopicId> newIds;
     private final BiFunction<String, Integer, OffsetTranslation> translations;
@@ -42,22 +43,32 @@ final class MqttStateRestore {
 
     /** Registers the offsets to translate. Call it before any other topic is written. */
     void read(RecordReplay replay, BackupTopic topic) throws IOException, InterruptedException {
-        replay.read(
-                topic,
-                topic.getPartitions(0),
-                (offset, record, codec) ->
-                        state.add(offset, record.getKey(), record.hasValue() ? record.getValue() : null));
-        state.records(this::want, System.currentTimeMillis());
+        stateTopic = topic;
+        for (BackupPartition partition : topic.getPartitionsList())
+            read(replay, partition).records(this::want, System.currentTimeMillis());
     }
 
     /** Call it after all other topics are written. */
     void write(RecordReplay replay) throws IOException, InterruptedException {
-        replay.write(
-                TopicName.MQTT_STATE,
-                0,
-                state.records(this::translate, System.currentTimeMillis()).stream()
-                        .map(MqttStateRestore::record)
-                        .toList());
+        for (BackupPartition partition : stateTopic.getPartitionsList())
+            replay.write(
+                    TopicName.MQTT_STATE,
+                    partition.getPartition(),
+                    read(replay, partition).records(this::translate, System.currentTimeMillis()).stream()
+                            .map(MqttStateRestore::record)
+                            .toList());
+    }
+
+    /** Each partition is read twice, so that only one is in the heap at a time. */
+    private RestoredState read(RecordReplay replay, BackupPartition partition)
+            throws IOException, InterruptedException {
+        RestoredState state = new RestoredState(partition.getPartition());
+        replay.read(
+                stateTopic,
+                partition,
+                (offset, record, codec) ->
+                        state.add(offset, record.getKey(), record.hasValue() ? record.getValue() : null));
+        return state;
     }
 
     private MqttOffset want(MqttOffset former) {

@@ -21,7 +21,7 @@ public final class MqttDoor implements Door, Door.Open {
     private final DoorListener listener;
 
     private MqttDoor(OwnServices services, DoorContext node, DoorPort port) {
-        Broker own = new Broker(services, node.nodeId(), node.metadata(), node.settings(), node.version());
+        Broker own = new Broker(services, node);
         broker = own;
         listener =
                 new DoorListener(port, MqttConnection.FIXED_BYTES, connection -> MqttConnection.serve(own, connection));

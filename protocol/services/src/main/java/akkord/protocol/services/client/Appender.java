@@ -26,11 +26,26 @@ public final class Appender<S> {
     /** Stores one batch, and returns its first offset, or -1 if that is unknown. */
     public interface Store {
         CompletionStage<Long> append(TopicPartition partition, List<LogRecord> records);
+
+        /** A store that sends a batch again after a leader change asks the fence first. */
+        default CompletionStage<Long> append(TopicPartition partition, List<LogRecord> records, Fence fence) {
+            return append(partition, records);
+        }
+    }
+
+    /** Stops the retries of a write whose sender has lost the right to write, as while its node was frozen. */
+    public interface Fence {
+        CompletionStage<Boolean> allowsRetry();
     }
 
     /** Returns the writes of a batch that may be stored now, after it has failed the others. If it fails itself, so does the batch. */
     public interface Gate<S> {
         CompletionStage<List<Write<S>>> admit(TopicPartition partition, List<Write<S>> batch);
+
+        /** The {@link Fence} of an admitted batch, which can only fail as a whole. */
+        default CompletionStage<Boolean> allowsRetry(TopicPartition partition, List<Write<S>> batch) {
+            return completedFuture(true);
+        }
     }
 
     /** Gets the offset of a write's last record, or -1 if that is unknown. It runs before the partition's next batch begins. */
@@ -94,7 +109,9 @@ public final class Appender<S> {
         List<LogRecord> records = new ArrayList<>(batch.size());
         for (Write<S> write : batch) records.addAll(write.records);
         completedFuture(-1L)
-                .thenCompose(unknown -> batch.isEmpty() ? completedFuture(unknown) : store.append(partition, records))
+                .thenCompose(unknown -> batch.isEmpty()
+                        ? completedFuture(unknown)
+                        : store.append(partition, records, () -> gate.allowsRetry(partition, batch)))
                 .whenCompleteAsync(
                         (first, failure) -> finish(partition, batch, failure == null ? first : -1, failure), executor);
     }

@@ -19,5 +19,6 @@ public interface OwnWrites extends Appender.Store {
      * @param sequence 0 for the producer's first record in the partition; use the next only when this one is written
      * @return the offset, or -1 if the record was written long before and its offset is unknown
      */
-    CompletionStage<Long> append(TopicPartition partition, LogRecord record, long producerId, int sequence);
+    CompletionStage<Long> append(
+            TopicPartition partition, LogRecord record, long producerId, int sequence, Appender.Fence fence);
 }

@@ -22,6 +22,7 @@ import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.OwnWrites;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.services.common.LocalLeaders;
@@ -107,11 +108,23 @@ public final class ProduceCall implements OwnWrites {
     }
 
     @Override
-    public CompletionStage<Long> append(TopicPartition partition, LogRecord record, long producerId, int sequence) {
+    public CompletionStage<Long> append(
+            TopicPartition partition, LogRecord record, long producerId, int sequence, Appender.Fence fence) {
         return appendOwn(partition, List.of(record), TIMEOUT_MILLIS_DEFAULT, (to, batch, deadlineMillis, attempt) -> {
             RecordBatch.setProducer(batch, batch.position(), producerId, (short) 0, sequence);
-            return new RetriedAppends(transactions.retryAfter()).append(to, deadlineMillis, attempt);
+            return new RetriedAppends(transactions.retryAfter())
+                    .append(to, deadlineMillis, new FencedAttempts(attempt, fence));
         });
+    }
+
+    @Override
+    public CompletionStage<Long> append(TopicPartition partition, List<LogRecord> records, Appender.Fence fence) {
+        return appendOwn(
+                partition,
+                records,
+                TIMEOUT_MILLIS_DEFAULT,
+                (to, batches, deadlineMillis, attempt) ->
+                        appendShared(to, batches, deadlineMillis, new FencedAttempts(attempt, fence)));
     }
 
     @Override

@@ -180,6 +180,7 @@ public final class MethodRights {
             row("Mqtt/RemoveRule").needsOnCluster(ALTER),
             row("Mqtt/ListRules").needsOnCluster(DESCRIBE),
             row("Mqtt/ListClients").needsOnCluster(DESCRIBE),
+            row("Mqtt/ReadShards").openTo(Audience.NODES),
             row("Mqtt/KickClient").needsOnCluster(ALTER),
             row("Mqtt/ListRetained").needs(READ, TOPIC, (ListMqttRetainedRequest any) -> MqttRights.RETAINED_TOPIC),
             // metrics

@@ -12,7 +12,7 @@ import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.Owner;
-import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.door.mqtt.state.Pages;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.KickMqttClientRequest;
@@ -26,11 +26,15 @@ import akkord.protocol.grpc.v1.ListMqttRoutesResponse;
 import akkord.protocol.grpc.v1.ListMqttRulesRequest;
 import akkord.protocol.grpc.v1.ListMqttRulesResponse;
 import akkord.protocol.grpc.v1.Mqtt;
+import akkord.protocol.grpc.v1.MqttListedSession;
 import akkord.protocol.grpc.v1.MqttOffset;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.grpc.v1.MqttRoute;
 import akkord.protocol.grpc.v1.MqttRule;
+import akkord.protocol.grpc.v1.MqttShardEntry;
 import akkord.protocol.grpc.v1.MqttStoredRoute;
+import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
+import akkord.protocol.grpc.v1.ReadMqttShardsResponse;
 import akkord.protocol.grpc.v1.RemoveMqttRouteRequest;
 import akkord.protocol.grpc.v1.RemoveMqttRouteResponse;
 import akkord.protocol.grpc.v1.RemoveMqttRuleRequest;
@@ -61,10 +65,12 @@ public final class MqttAdmin implements Mqtt {
 
     private final Broker broker;
     private final StateStore state;
+    private final Listings listings;
 
     public MqttAdmin(Broker broker) {
         this.broker = broker;
         state = broker.state();
+        listings = new Listings(broker);
     }
 
     @Override
@@ -159,7 +165,9 @@ public final class MqttAdmin implements Mqtt {
 
     @Override
     public CompletionStage<ListMqttClientsResponse> listClients(ListMqttClientsRequest in) {
-        return current().thenApply(synced -> Listings.clients(state.sessions(), in, System.currentTimeMillis()));
+        return isUsed()
+                ? change(() -> listings.clients(in))
+                : completedFuture(ListMqttClientsResponse.getDefaultInstance());
     }
 
     /** Marks the connection as offline, which its node takes as the order to close it. */
@@ -170,57 +178,43 @@ public final class MqttAdmin implements Mqtt {
         if (in.hasOfflineForMs() && !(in.hasPrefix() && in.getEndSession()))
             throw refusal(
                     Status.INVALID_ARGUMENT, "offline_for_ms needs a prefix, which may be empty, and end_session");
-        if (in.hasPrefix()) return current().thenCompose(synced -> kickAll(in));
-        return current().thenCompose(synced -> {
-            long nowMillis = System.currentTimeMillis();
-            Owner owner = state.sessions().get(in.getClientId()).current();
-            if (owner == null || owner.hasExpired(nowMillis))
-                throw refusal(Status.NOT_FOUND, "there is no client or session " + Reason.quoted(in.getClientId()));
-            if (!owner.isOnline() && !in.getEndSession())
+        if (in.hasPrefix())
+            return isUsed() ? change(() -> kickAll(in)) : completedFuture(KickMqttClientResponse.getDefaultInstance());
+        if (!isUsed()) throw unknown(in);
+        return change(() -> listings.sessions(in.getClientId(), "", 0).thenCompose(page -> {
+            if (page.getEntriesCount() == 0 || !page.getEntries(0).getKey().equals(in.getClientId())) throw unknown(in);
+            if (!owner(page.getEntries(0)).isOnline() && !in.getEndSession())
                 throw refusal(
                         Status.NOT_FOUND,
                         "the client " + Reason.quoted(in.getClientId()) + " has a session, but is not connected");
-            return change(() -> state.update(List.of(kick(in.getClientId(), owner, in, nowMillis))))
-                    .thenApply(done ->
-                            KickMqttClientResponse.newBuilder().setKicked(1).build());
-        });
+            return kick(List.of(page.getEntries(0)), in).thenApply(KickMqttClientResponse.Builder::build);
+        }));
     }
 
     @Override
     public CompletionStage<ListMqttRetainedResponse> listRetained(ListMqttRetainedRequest in) {
         if (!in.getPrefix().isEmpty() && !in.getPrefix().endsWith("/"))
             throw refusal(Status.INVALID_ARGUMENT, "a prefix is empty, or ends with /");
-        return inTime(current()
-                        .thenCompose(synced -> broker.topics().exists(MqttTopics.RETAINED)
-                                ? broker.retained().sync()
-                                : completedFuture(null)))
-                .thenApply(synced -> {
-                    broker.retained().removeExpired();
-                    return Listings.retained(broker.retained().messages(), in);
-                });
+        return broker.topics().exists(MqttTopics.RETAINED)
+                ? change(() -> listings.retained(in))
+                : completedFuture(ListMqttRetainedResponse.getDefaultInstance());
+    }
+
+    @Override
+    public CompletionStage<ReadMqttShardsResponse> readShards(ReadMqttShardsRequest in) {
+        return broker.held().read(in);
     }
 
     private CompletionStage<KickMqttClientResponse> kickAll(KickMqttClientRequest in) {
-        long nowMillis = System.currentTimeMillis();
-        List<StateChange> changes = new ArrayList<>();
-        KickMqttClientResponse.Builder response = KickMqttClientResponse.newBuilder();
-        long bytes = 0;
-        for (Owners owners :
-                state.sessions().from(in.getAfter().compareTo(in.getPrefix()) > 0 ? in.getAfter() : in.getPrefix())) {
-            if (!owners.clientId().startsWith(in.getPrefix())) break;
-            Owner owner = owners.current();
-            if (owner == null || owners.clientId().equals(in.getAfter()) || !isSelected(owner, in, nowMillis)) continue;
-            changes.add(kick(owners.clientId(), owner, in, nowMillis));
-            bytes += owner.presence().getSerializedSize();
-            if (changes.size() == KICKS_MAX || bytes >= broker.settings().batchBytesMax()) {
-                response.setContinueAfter(owners.clientId());
-                break;
-            }
-        }
-        response.setKicked(changes.size());
-        return changes.isEmpty()
-                ? completedFuture(response.build())
-                : change(() -> state.update(changes)).thenApply(done -> response.build());
+        return listings.sessions(in.getPrefix(), in.getAfter(), KICKS_MAX).thenCompose(page -> {
+            long nowMillis = System.currentTimeMillis();
+            List<MqttShardEntry> selected = page.getEntriesList().stream()
+                    .filter(entry -> isSelected(owner(entry), in, nowMillis))
+                    .toList();
+            return kick(selected, in)
+                    .thenApply(response ->
+                            (page.hasScannedTo() ? response.setContinueAfter(page.getScannedTo()) : response).build());
+        });
     }
 
     private static boolean isSelected(Owner owner, KickMqttClientRequest in, long nowMillis) {
@@ -231,23 +225,48 @@ public final class MqttAdmin implements Mqtt {
                 && Long.compareUnsigned(offlineMillis, in.getOfflineForMs()) >= 0;
     }
 
-    private static StateChange kick(String clientId, Owner owner, KickMqttClientRequest in, long nowMillis) {
-        MqttPresence.Builder kicked = owner.offline(nowMillis).setKicked(true);
-        if (in.getEndSession()) kicked.setSessionExpirySeconds(0);
-        return StateKey.presence(clientId, owner.token()).set(kicked.build());
+    private CompletionStage<KickMqttClientResponse.Builder> kick(
+            List<MqttShardEntry> sessions, KickMqttClientRequest in) {
+        List<CompletableFuture<Void>> writes = new ArrayList<>();
+        for (MqttShardEntry entry : sessions) {
+            Owner owner = owner(entry);
+            MqttPresence.Builder kicked =
+                    owner.offline(System.currentTimeMillis()).setKicked(true);
+            if (in.getEndSession()) kicked.setSessionExpirySeconds(0);
+            StateChange change =
+                    StateKey.presence(entry.getKey(), owner.token()).set(kicked.build());
+            writes.add(
+                    state.write(state.shardOf(entry.getKey()), List.of(change)).toCompletableFuture());
+        }
+        return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
+                .thenCompose(written -> broker.watches().sync())
+                .thenApply(synced -> KickMqttClientResponse.newBuilder().setKicked(sessions.size()));
+    }
+
+    private static Owner owner(MqttShardEntry entry) {
+        MqttListedSession session = Pages.value(entry, MqttListedSession.parser());
+        return new Owner(session.getToken(), session.getPresence(), null);
+    }
+
+    private static RuntimeException unknown(KickMqttClientRequest in) {
+        return refusal(Status.NOT_FOUND, "there is no client or session " + Reason.quoted(in.getClientId()));
+    }
+
+    private boolean isUsed() {
+        return broker.topics().exists(MqttTopics.STATE);
     }
 
     /** A listing creates no topic. */
     private CompletionStage<Void> current() {
-        return broker.topics().exists(MqttTopics.STATE) ? change(() -> completedFuture(null)) : completedFuture(null);
+        return isUsed() ? change(() -> completedFuture(null)) : completedFuture(null);
     }
 
-    private CompletionStage<Void> change(Supplier<CompletionStage<Void>> write) {
+    private <T> CompletionStage<T> change(Supplier<CompletionStage<T>> write) {
         return inTime(broker.ready().thenCompose(ready -> state.sync()).thenCompose(synced -> write.get()));
     }
 
     /** The gRPC port takes a {@link CallFailure} for a fault of the node, so it becomes a status here. */
-    private CompletionStage<Void> inTime(CompletionStage<Void> own) {
+    private <T> CompletionStage<T> inTime(CompletionStage<T> own) {
         return own.toCompletableFuture()
                 .orTimeout(broker.settings().stateTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(

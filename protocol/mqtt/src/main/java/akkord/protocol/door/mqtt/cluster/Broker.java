@@ -1,17 +1,29 @@
 package akkord.protocol.door.mqtt.cluster;
 
 import akka.actor.Cancellable;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.AskPattern;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
+import akkord.protocol.door.mqtt.shard.HeldShards;
+import akkord.protocol.door.mqtt.shard.Shard;
+import akkord.protocol.door.mqtt.shard.ShardContext;
+import akkord.protocol.door.mqtt.shard.ShardQueries;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
+import akkord.protocol.door.mqtt.state.RetainedLimit;
 import akkord.protocol.door.mqtt.state.SessionLimit;
-import akkord.protocol.door.mqtt.state.StateKey;
+import akkord.protocol.door.mqtt.state.Shards;
+import akkord.protocol.grpc.v1.MqttPresence;
+import akkord.protocol.grpc.v1.MqttShardTotals;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
@@ -21,11 +33,14 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.FanOut;
+import akkord.protocol.services.fanout.TopicFollower;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.NameIndex;
+import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.MoreExecutors;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +51,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Builds, starts and stops the parts that a node's MQTT connections share. Any thread. */
@@ -49,6 +65,8 @@ public final class Broker {
 
     /** The index of recent messages takes up to this fraction of the memory budget. */
     private static final int INDEX_BUDGET_DIVISOR = 16;
+    /** The cache of the shards takes up to this fraction. */
+    private static final int CACHE_BUDGET_DIVISOR = 8;
 
     private final OwnServices services;
     private final ActorSystem<?> system;
@@ -65,9 +83,15 @@ public final class Broker {
     private final LiveNodes nodes;
     private final FanOut fanOut;
     private final FanOut retainedFanOut;
-    private final RetainedFeed retainedFeed;
+    private final HeldShards held;
+    private final ShardQueries queries;
+    private final SessionWatches watches;
+    private final ClusterUsage usage;
+    private final RetainedLimit retainedLimit;
+    private final KnownOffsets known = new KnownOffsets();
+    private final ActorRef<ShardUpkeep.Command> shardUpkeep;
     private final Executor serial;
-    private final SessionUpkeep upkeep;
+    private final ActorRef<SessionUpkeep.Command> upkeep;
     private final SharedSubscriptions shares;
     private final MqttMetrics metrics = new MqttMetrics();
     private final SystemTopics systemTopics;
@@ -76,17 +100,19 @@ public final class Broker {
     private @Nullable CompletableFuture<Void> loading;
     private volatile @Nullable Cancellable timer;
     private volatile boolean isStopped;
+    private volatile boolean isReading;
     private volatile Set<String> readTopics = Set.of();
 
     /** Used on the serial executor only. */
     private long sweeps;
 
-    private CompletionStage<Void> announcing = CompletableFuture.completedFuture(null);
+    private MqttShardTotals totals = MqttShardTotals.getDefaultInstance();
 
-    public Broker(OwnServices services, int nodeId, MetadataCache metadata, LiveSettings live, String version) {
-        systemTopics = new SystemTopics(metrics, version);
+    public Broker(OwnServices services, DoorContext context) {
+        LiveSettings live = context.settings();
+        systemTopics = new SystemTopics(metrics, context.version());
         this.services = services;
-        this.metadata = metadata;
+        metadata = context.metadata();
         system = services.system();
         memory = NodeMemory.of(system);
         stateMemory = memory.open(Pool.MQTT_STATE);
@@ -96,19 +122,48 @@ public final class Broker {
                 memory.limits().max(Pool.MQTT_STATE));
         Client node = services.ownClient();
         serial = MoreExecutors.newSequentialExecutor(system.executionContext());
-        topics = new MqttTopics(node, metadata, settings, services.durableSettings(), new TopicConfigs(live));
+        topics = new MqttTopics(node, metadata, settings, services.durableSettings(), live);
         writers = new Writers(
                 services.ownWrites(),
                 metadata,
                 settings,
                 system.executionContext(),
-                new StateLease(() -> state().sync(), settings.stateTimeout()));
-        StateStore store = new StateStore(
-                writers, settings.defaultTopic(), settings.session().sessionExpirySecondsMax());
+                new StateLease(() -> watches().sync(), settings.stateTimeout()));
+        StateStore store = new StateStore(writers, settings.defaultTopic());
         state = store;
-        sessionLimit = new SessionLimit(store::sessions, settings.sessionsBytesMax());
-        retained = new RetainedStore(
-                settings.retainedBytesMax(), () -> store.nodes().size());
+        nodes = new LiveNodes(context.nodeId(), metadata, settings.nodeTimeout(), state.nodes());
+        fanOut = services.sharedReader()
+                .fanOut(
+                        FilterSyntax.MQTT,
+                        (topic, record) -> mqttTopic(store, topic, record),
+                        new PublisherOrder(this::isRead));
+        fanOut.useIndex(new NameIndex(FilterSyntax.MQTT, memory.limits().heapBytes() / INDEX_BUDGET_DIVISOR));
+        fanOut.observe(new LogObserver());
+        retainedFanOut =
+                services.sharedReader().fanOut(FilterSyntax.MQTT, Shard::nameOf, new PublisherOrder(this::isRead));
+
+        DispatcherSelector diskThreads = DispatcherSelector.fromConfig("akkord.mqtt-dispatcher");
+        Executor disk = system.dispatchers().lookup(diskThreads);
+        long expirySecondsMax = settings.session().sessionExpirySecondsMax();
+        usage = new ClusterUsage(settings, state, shard -> held().get(shard));
+        retainedLimit = new RetainedLimit(usage);
+        SessionObserver sessions = new SessionObserver();
+        held = new HeldShards(
+                new ShardContext(
+                        services.sharedReader(),
+                        retainedFanOut,
+                        retainedLimit,
+                        expirySecondsMax,
+                        this::savedPosition,
+                        sessions::changed,
+                        disk),
+                context.folders().all().get(0).path().resolve("mqtt-cache"),
+                memory.limits().heapBytes() / CACHE_BUDGET_DIVISOR);
+        queries = new ShardQueries(held, nodes::otherHolder, context.peers(system), settings.stateTimeout());
+        watches = new SessionWatches(state, queries, sessions, expirySecondsMax, system.executionContext());
+        sessionLimit = new SessionLimit(
+                usage, () -> settings().heapBytesMax() - watches().bytes());
+        retained = new RetainedStore(state, fanOut, held, queries, retainedLimit, usage);
         log = new MessageLog(
                 writers,
                 services.ownWrites(),
@@ -117,25 +172,26 @@ public final class Broker {
                 state,
                 retained,
                 new WillRights(state, services.security().authorizer()),
-                services.routing());
-        nodes = new LiveNodes(nodeId, metadata, settings.nodeTimeout(), state.nodes());
-        fanOut = services.sharedReader()
-                .fanOut(
-                        FilterSyntax.MQTT,
-                        (topic, record) -> mqttTopic(store, topic, record),
-                        new PublisherOrder(this::isRead));
-        fanOut.useIndex(new NameIndex(FilterSyntax.MQTT, memory.limits().heapBytes() / INDEX_BUDGET_DIVISOR));
-        retainedFanOut =
-                services.sharedReader().fanOut(FilterSyntax.MQTT, RetainedFeed::name, new PublisherOrder(this::isRead));
-        retainedFeed = new RetainedFeed(
-                new RetainedFeed.Context(settings, metadata, state, writers, retainedFanOut, system.executionContext()),
-                retained);
-        upkeep = new SessionUpkeep(
-                new Reaper(nodes, state::isWatched, settings.claimTimeout().toMillis()), state, log, serial);
+                services.routing(),
+                known,
+                settings.orderedTopicsMax() > 0);
+
         shares = new SharedSubscriptions(
                 new SharedSubscriptions.Context(
                         settings, topics, state, fanOut, Suppliers.memoize(node::queues), serial),
                 nodes);
+        upkeep = system.systemActorOf(
+                SessionUpkeep.create(
+                        new SessionUpkeep.Context(this::reaper, state, watches, log, settings.sweepInterval())),
+                "mqtt-sessions",
+                Props.empty());
+        ShardMove move = new ShardMove(metadata, topics, state, fanOut, settings.batchBytesMax(), disk);
+        RetainedSaves saves = new RetainedSaves(topics, state, writers, settings.batchBytesMax(), disk);
+        shardUpkeep = system.systemActorOf(
+                ShardUpkeep.create(new ShardUpkeep.Context(
+                        metadata, state, nodes, held, move, saves, this::reaper, upkeep, this::count)),
+                "mqtt-shards",
+                diskThreads);
     }
 
     /** The topic of a removed route is read only for the messages that MQTT clients have published to it. */
@@ -147,7 +203,7 @@ public final class Broker {
 
     /** Creates no topic: a cluster that no MQTT client has used has none. */
     public void start() {
-        retained.start(services.sharedReader(), retainedFeed);
+        watches.start(services.sharedReader());
         state.start(services.sharedReader(), new StateObserver());
         Duration interval = settings.sweepInterval();
         timer = system.scheduler()
@@ -158,13 +214,24 @@ public final class Broker {
     /** Completes when the topics exist and this node has their state. Fails below the feature level, or if a topic cannot be made. */
     public synchronized CompletionStage<Void> ready() {
         if (loading != null && !loading.isDone()) return loading;
-        if (loading != null && !loading.isCompletedExceptionally() && state.isLoaded() && topics.allExist())
-            return loading;
+        if (loading != null
+                && !loading.isCompletedExceptionally()
+                && state.isLoaded()
+                && topics.allExist()
+                && !isMoveDue()) return loading;
         loading = started.thenComposeAsync(open -> create(), system.executionContext())
-                .thenCompose(created -> state.load().thenCombine(retained.load(), (loaded, synced) -> loaded))
-                .thenRun(this::readRoutedTopics)
-                .thenCompose(reading -> retainedFeed.start())
-                .thenRun(this::sweepSoon);
+                .thenCompose(created -> state.sync())
+                .thenRun(() -> {
+                    isReading = true;
+                    // The shards and their move need the heads of the routed topics.
+                    readRoutedTopics();
+                    state.loaded();
+                    sweepSoon();
+                })
+                .thenCompose(loaded -> isMoveDue()
+                        ? state.whenSpread().orTimeout(settings.stateTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                        : started)
+                .thenComposeAsync(spread -> watches.sync(), system.executionContext());
         return loading;
     }
 
@@ -175,9 +242,12 @@ public final class Broker {
                 .scheduleWithFixedDelay(
                         Duration.ZERO,
                         STOP_CHECK_INTERVAL,
-                        () -> serial.execute(() -> {
-                            if (!state.hasWatchers() && upkeep.isIdle()) quiet.complete(null);
-                        }),
+                        () -> {
+                            if (watches.isEmpty())
+                                ask(upkeep, SessionUpkeep.IsIdle::new).thenAccept(isIdle -> {
+                                    if (isIdle) quiet.complete(null);
+                                });
+                        },
                         system.executionContext());
         return quiet.completeOnTimeout(null, settings.drainTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .thenRunAsync(
@@ -188,20 +258,44 @@ public final class Broker {
                             if (own != null) own.cancel();
                             shares.close();
                             state.close();
-                            retained.close();
-                            retainedFeed.close();
-                            fanOut.close();
-                            stateMemory.close();
+                            watches.close();
+                            queries.close();
                         },
-                        serial);
+                        serial)
+                .thenCompose(closed -> ask(shardUpkeep, ShardUpkeep.Stop::new))
+                .handle((dropped, failure) -> {
+                    retainedFanOut.close();
+                    fanOut.close();
+                    stateMemory.close();
+                    return null;
+                });
     }
 
     /** A connection has made its last write. The reaper takes care of what it has left. */
-    public void release(long token, String clientId) {
-        serial.execute(() -> {
-            state.unwatch(token);
-            if (!isStopped) upkeep.review(clientId);
-        });
+    public void release(long token, SessionWatch watch) {
+        watches.stopListening(token);
+        reviewIfDue(watch.shard(), watch.owners());
+        watches.release(watch);
+    }
+
+    /** Asks the holders of all shards for their totals, which include all sessions that are stored now. */
+    public CompletionStage<MqttShardTotals> totals() {
+        return watches.sync()
+                .thenCompose(synced ->
+                        queries.ask(watches.allShards().setTotals(true).build()))
+                .thenApply(usage::set);
+    }
+
+    public SessionWatches watches() {
+        return watches;
+    }
+
+    public HeldShards held() {
+        return held;
+    }
+
+    public ShardQueries queries() {
+        return queries;
     }
 
     public OwnServices services() {
@@ -267,6 +361,40 @@ public final class Broker {
         return topics.createAll();
     }
 
+    private boolean isMoveDue() {
+        return !state.isSpread() && metadata.image().allows(Feature.MQTT_SHARDS);
+    }
+
+    private Reaper reaper(int shard) {
+        return new Reaper(
+                shard, nodes, watches::isOpenHere, settings.claimTimeout().toMillis());
+    }
+
+    private void reviewIfDue(int shard, Owners owners) {
+        if (!isStopped && reaper(shard).review(owners, System.currentTimeMillis()) != null)
+            upkeep.tell(new SessionUpkeep.Review(owners.clientId()));
+    }
+
+    private Map<TopicIdPartition, Long> savedPosition(int shard) {
+        return Map.copyOf(Maps.filterKeys(
+                state.retainedPosition(shard),
+                partition -> metadata.image().topic(partition.topic()).isPresent()));
+    }
+
+    private CompletionStage<Void> count() {
+        return totals().thenAcceptAsync(
+                        all -> {
+                            totals = all;
+                            if (!isStopped && state.isLoaded() && shares.sweep(all.getSharedMap()))
+                                shardUpkeep.tell(ShardUpkeep.Signal.COUNT);
+                        },
+                        serial);
+    }
+
+    private <M> CompletionStage<Boolean> ask(ActorRef<M> actor, Function<ActorRef<Boolean>, M> message) {
+        return AskPattern.<M, Boolean>ask(actor, message::apply, settings.drainTimeout(), system.scheduler());
+    }
+
     /** Holds the fan-out's monitor, so that older routes cannot replace newer ones. */
     private void readRoutedTopics() {
         long removedAfterMillis =
@@ -297,31 +425,21 @@ public final class Broker {
     private void sweep() {
         isSweepDue.set(false);
         if (isStopped) return;
+        shardUpkeep.tell(ShardUpkeep.Signal.SWEEP);
         if (!state.isLoaded()) {
             shares.close();
             if (topics.exists(MqttTopics.STATE)) ready();
             return;
         }
         nodes.forgetReturnedNodes();
-        if (!state.nodes().contains(nodes.self())
-                && announcing.toCompletableFuture().isDone())
-            announcing =
-                    state.update(List.of(StateKey.node(nodes.self().getId()).set(nodes.self())));
-        MqttMetrics.Sessions sessions = upkeep.reviewAll();
-        shares.sweep();
-        if (!readTopics.isEmpty()) retainedFeed.sweep(nodes.isDeputy());
-        retained.limit().expireReservations(SteadyTime.millis());
-        if (++sweeps % SWEEPS_PER_CLEANUP == 0) {
-            retained.removeExpired();
-            readRoutedTopics();
-        }
-        long sessionBytes = state.sessions().bytes();
-        stateMemory.set(sessionBytes + retained.messages().bytes() + fanOut.indexBytes());
+        retainedLimit.expireReservations(SteadyTime.millis());
+        if (++sweeps % SWEEPS_PER_CLEANUP == 0) readRoutedTopics();
+        stateMemory.set(watches.bytes() + held.heapBytes() + fanOut.indexBytes());
         MqttMetrics.Sample sample = new MqttMetrics.Sample(
-                sessions,
-                sessionBytes,
-                retained.messages().count(),
-                retained.messages().bytes(),
+                new MqttMetrics.Sessions(totals.getSessions(), totals.getConnected(), totals.getSubscriptions()),
+                usage.here(Shard::sessionBytes),
+                totals.getRetained(),
+                usage.here(Shard::retainedBytes),
                 shares.count(),
                 fanOut.fallbacks());
         metrics.set(sample);
@@ -337,16 +455,57 @@ public final class Broker {
 
         @Override
         public void routesChanged() {
-            if (state.isLoaded()) readRoutedTopics();
+            if (isReading) readRoutedTopics();
         }
 
         @Override
-        public void changed(Owners before, Owners owners) {
-            systemTopics.changed(before, owners);
-            if (shares.isNew(owners)) sweepSoon();
-            serial.execute(() -> {
-                if (!isStopped) upkeep.review(owners.clientId());
-            });
+        public void holdersChanged() {
+            shardUpkeep.tell(ShardUpkeep.Signal.REASSIGN);
+        }
+
+        @Override
+        public void read(List<LogRecord> records, long nextOffset) {
+            watches.read(Shards.COMMON, records, nextOffset);
+        }
+
+        @Override
+        public void deleted() {
+            watches.forget(Shards.COMMON);
+        }
+    }
+
+    private final class SessionObserver implements SessionWatches.Observer {
+
+        @Override
+        public void changed(int shard, Owners owners) {
+            if (shares.isNew(owners)) shardUpkeep.tell(ShardUpkeep.Signal.COUNT);
+            reviewIfDue(shard, owners);
+        }
+
+        /** A write of this node may be committed after its connection has ended. */
+        @Override
+        public void presence(String clientId, MqttPresence presence, boolean isWatched) {
+            systemTopics.onPresence(clientId, presence);
+            if (!isWatched && Reaper.concerns(nodes.self(), presence)) upkeep.tell(new SessionUpkeep.Review(clientId));
+        }
+    }
+
+    private final class LogObserver implements TopicFollower.Listener {
+
+        @Override
+        public void opened(TopicIdPartition partition, long offset) {
+            known.reached(partition, offset - 1);
+        }
+
+        @Override
+        public void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset) {
+            known.reached(partition, nextOffset - 1);
+            retained.late().read(partition, records);
+        }
+
+        @Override
+        public void deleted(TopicId topic) {
+            known.forget(topic);
         }
     }
 }

@@ -1,14 +1,19 @@
 package akkord.protocol.door.mqtt.cluster;
 
 import akkord.protocol.door.mqtt.state.Nodes;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Judges nodes by the cluster's metadata. Each node that serves MQTT announces itself in the state topic, and the live one with the
@@ -23,6 +28,9 @@ public final class LiveNodes implements Nodes {
 
     /** By node id: since when the node has not been serving. */
     private final Map<Integer, Long> absentSince = new ConcurrentHashMap<>();
+
+    /** By shard. Empty while no node serves. */
+    private volatile Map<Integer, Integer> holders = Map.of();
 
     private volatile MqttNode self = MqttNode.getDefaultInstance();
 
@@ -62,7 +70,44 @@ public final class LiveNodes implements Nodes {
     }
 
     @Override
-    public boolean isDeputy() {
+    public boolean looksAfter(int shard) {
+        return shard == Shards.COMMON ? isDeputy() : holds(shard);
+    }
+
+    /** Whether the other nodes send this one their queries for the shard. Every node holds the common shard. */
+    boolean holds(int shard) {
+        return holders.getOrDefault(shard, nodeId) == nodeId;
+    }
+
+    boolean anyServes() {
+        return !holders.isEmpty();
+    }
+
+    Optional<NodeImage> otherHolder(int shard) {
+        return Optional.ofNullable(holders.get(shard))
+                .filter(id -> id != nodeId)
+                .map(metadata.image().nodes()::get);
+    }
+
+    /** Divides the shards among the nodes that serve now. Returns this node's, with those that it gets once it has announced itself. */
+    Set<Integer> reassign() {
+        Set<Integer> all = new HashSet<>();
+        Set<Integer> serving = new HashSet<>();
+        for (MqttNode node : announced) {
+            NodeImage image = metadata.image().nodes().get(node.getId());
+            if (image != null) all.add(node.getId());
+            if (image != null && image.status().serves() && isServing(node)) serving.add(node.getId());
+        }
+        holders = Shards.holders(all, serving);
+        all.add(nodeId);
+        serving.add(nodeId);
+        Map<Integer, Integer> planned = Shards.holders(all, serving);
+        return Shards.SPREAD.stream()
+                .filter(shard -> planned.getOrDefault(shard, nodeId) == nodeId)
+                .collect(Collectors.toSet());
+    }
+
+    boolean isDeputy() {
         for (MqttNode node : announced) if (node.getId() < nodeId && isAlive(node)) return false;
         return true;
     }

@@ -4,6 +4,7 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.PartitionHash;
 import akkord.protocol.config.RoutingSettings;
+import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
@@ -12,6 +13,7 @@ import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.door.mqtt.state.Generation;
 import akkord.protocol.door.mqtt.state.Owner;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttSlot;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
@@ -20,16 +22,19 @@ import akkord.protocol.services.client.OwnWrites;
 import akkord.protocol.services.client.Routing;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
-import akkord.protocol.time.SteadyTime;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes messages to the topics of their routes. Callbacks run on any thread, also inside the call. Checks only the rights of wills. */
 public final class MessageLog {
+
+    /** In a topic with more partitions, a message follows only the records of its MQTT topic's partition and of its client's. */
+    private static final int FULLY_ORDERED_PARTITIONS_MAX = 4;
 
     private final Writers writers;
     private final OwnWrites sequenced;
@@ -38,6 +43,8 @@ public final class MessageLog {
     private final StateStore state;
     private final RetainedStore retained;
     private final WillRights wills;
+    private final KnownOffsets known;
+    private final boolean ordersPartitions;
     /** Every message has a key, so the location of leaders plays no part. */
     private final Routing routing;
 
@@ -49,7 +56,11 @@ public final class MessageLog {
             StateStore state,
             RetainedStore retained,
             WillRights wills,
-            Routing routing) {
+            Routing routing,
+            KnownOffsets known,
+            boolean ordersPartitions) {
+        this.known = known;
+        this.ordersPartitions = ordersPartitions;
         this.routing = routing;
         this.writers = writers;
         this.sequenced = sequenced;
@@ -71,10 +82,7 @@ public final class MessageLog {
         if (RoutingSettings.areSet(image.config()))
             return new TopicPartition(topic, routing.partitionOf(image, MessageRecords.record(message)));
         String key = message.retain() && retained.followsLog() ? message.topic() : message.publisher();
-        return new TopicPartition(
-                topic,
-                PartitionHash.partition(
-                        key.getBytes(StandardCharsets.UTF_8), image.partitions().size()));
+        return new TopicPartition(topic, hashed(key, image));
     }
 
     /** The largest packet whose message fits one of the routed topics. */
@@ -117,17 +125,23 @@ public final class MessageLog {
                 ? metadata.image().topics().get(MqttTopics.STATE)
                 : null;
         if (stateTopic != null) record = new Generation(stateTopic.id().low(), generation).addTo(record);
-        writers.write(partition, List.of(PublisherOrder.after(predecessors, record)), lane, done);
+        writers.write(
+                partition,
+                List.of(PublisherOrder.after(withKnown(predecessors, message, partition), record)),
+                lane,
+                noting(message, partition, done));
     }
 
     public void retain(Message message, OptionalLong sentAt, Lane lane, Consumer<Outcome> done) {
-        Reason refusal = retained.limit().reserve(message, SteadyTime.millis());
-        if (refusal != null || retained.followsLog()) {
-            done.accept(refusal == null ? Outcome.WRITTEN : new Outcome.Refused(refusal));
-            return;
-        }
-        LogRecord record = MessageRecords.retainedRecord(message, sentAt);
-        writers.write(new TopicPartition(MqttTopics.RETAINED, 0), List.of(record), lane, done);
+        retained.admit(message, outcome -> {
+            if (!(outcome instanceof Outcome.Written) || retained.followsLog()) done.accept(outcome);
+            else
+                writers.write(
+                        new TopicPartition(MqttTopics.RETAINED, Shards.COMMON),
+                        List.of(MessageRecords.retainedRecord(message, sentAt)),
+                        lane,
+                        done);
+        });
     }
 
     public CompletionStage<Long> newProducerId() {
@@ -140,11 +154,18 @@ public final class MessageLog {
         writers.lease().await().whenComplete((held, failure) -> {
             if (failure != null) done.accept(Writers.STATE_UNREADABLE);
             else if (!lane.mayWrite.getAsBoolean()) done.accept(Writers.TAKEN_OVER);
-            else appendOnce(message, slot, predecessors, done);
+            else
+                appendAdmitted(
+                        message,
+                        slot,
+                        predecessors,
+                        lane,
+                        noting(message, new TopicPartition(slot.getTopic(), slot.getPartition()), done));
         });
     }
 
-    private void appendOnce(Message message, MqttSlot slot, List<Predecessor> predecessors, Consumer<Outcome> done) {
+    private void appendAdmitted(
+            Message message, MqttSlot slot, List<Predecessor> predecessors, Lane lane, Consumer<Outcome> done) {
         TopicPartition partition = new TopicPartition(slot.getTopic(), slot.getPartition());
         if (metadata.image().partition(partition).isEmpty()) {
             done.accept(Writers.missing(slot.getTopic()));
@@ -153,23 +174,26 @@ public final class MessageLog {
         sequenced
                 .append(
                         partition,
-                        PublisherOrder.after(predecessors, MessageRecords.record(message)),
+                        PublisherOrder.after(
+                                withKnown(predecessors, message, partition), MessageRecords.record(message)),
                         slot.getProducerId(),
-                        slot.getSequence())
+                        slot.getSequence(),
+                        () -> writers.lease().await().thenApply(held -> lane.mayWrite.getAsBoolean()))
                 .whenComplete((offset, failure) -> done.accept(
                         failure == null ? new Outcome.Written(offset) : Writers.outcome(CallFailure.of(failure))));
     }
 
     /** @param generation at least that of the will's connection, and below that of the next one */
-    public void publishWill(Message will, long generation, Consumer<Outcome> done) {
-        Reason refusal = wills.refusal(will);
+    public void publishWill(Message will, SessionWatch watch, long generation, Consumer<Outcome> done) {
+        Reason refusal = wills.refusal(will, watch.owners().current());
         if (refusal != null) {
             done.accept(new Outcome.Refused(refusal));
             return;
         }
         Lane lane = new Lane(() -> {
-            Owner current = state.sessions().get(will.publisher()).current();
-            return current == null || current.generation() <= generation;
+            Owner current = watch.owners().current();
+            return watch.shard() == state.shardOf(will.publisher())
+                    && (current == null || current.generation() <= generation);
         });
         Consumer<Message> append = message -> append(message, generation, partitionOf(will), List.of(), lane, done);
         if (!will.retain()) append.accept(will);
@@ -178,5 +202,32 @@ public final class MessageLog {
                 if (outcome instanceof Outcome.Unknown) done.accept(outcome);
                 else append.accept(outcome instanceof Outcome.Refused ? will.notRetained() : will);
             });
+    }
+
+    /** Orders the message after the known records of its topic's other partitions, which may have older values of its MQTT topic. */
+    private List<Predecessor> withKnown(List<Predecessor> own, Message message, TopicPartition partition) {
+        TopicImage topic = metadata.image().topics().get(partition.topic());
+        if (topic == null || topic.partitions().size() == 1 || !ordersPartitions || !state.isSpread()) return own;
+        // A routing rule may have put the older retained value into any partition.
+        IntStream partitions = topic.partitions().size() <= FULLY_ORDERED_PARTITIONS_MAX
+                        || (message.retain() && RoutingSettings.areSet(topic.config()))
+                ? IntStream.range(0, topic.partitions().size())
+                : IntStream.of(hashed(message.topic(), topic), hashed(message.publisher(), topic));
+        return known.with(own, topic.id(), partitions.filter(number -> number != partition.partition()));
+    }
+
+    private Consumer<Outcome> noting(Message message, TopicPartition partition, Consumer<Outcome> done) {
+        TopicImage topic = metadata.image().topics().get(partition.topic());
+        return outcome -> {
+            if (topic != null && outcome instanceof Outcome.Written written)
+                known.reached(new TopicIdPartition(topic.id(), partition.partition()), written.offset());
+            if (message.retain()) retained.written(message);
+            done.accept(outcome);
+        };
+    }
+
+    private static int hashed(String key, TopicImage topic) {
+        return PartitionHash.partition(
+                key.getBytes(StandardCharsets.UTF_8), topic.partitions().size());
     }
 }

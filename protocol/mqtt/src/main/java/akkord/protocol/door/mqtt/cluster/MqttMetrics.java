@@ -25,10 +25,10 @@ public final class MqttMetrics implements Reporter {
     private static final Metric SESSIONS =
             Metric.named(GAUGE, "akkord_mqtt_sessions", "Sessions of the whole cluster, connected or not.");
     private static final Metric SESSION_BYTES =
-            Metric.named(GAUGE, "akkord_mqtt_session_bytes", "Heap of this node's copy of the sessions.");
+            Metric.named(GAUGE, "akkord_mqtt_session_bytes", "Size of the sessions in this node's shards.");
     private static final Metric RETAINED = Metric.named(GAUGE, "akkord_mqtt_retained_messages", "Retained messages.");
     private static final Metric RETAINED_BYTES =
-            Metric.named(GAUGE, "akkord_mqtt_retained_bytes", "Heap of this node's copy of the retained messages.");
+            Metric.named(GAUGE, "akkord_mqtt_retained_bytes", "Size of the retained messages in this node's shards.");
     private static final Metric SHARED =
             Metric.named(GAUGE, "akkord_mqtt_shared_subscriptions", "Shared subscriptions of the whole cluster.");
 

@@ -8,10 +8,15 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.time.Duration;
 
-/** The block {@code akkord.mqtt}; reference.conf explains each setting. */
+/**
+ * The block {@code akkord.mqtt}; reference.conf explains each setting.
+ *
+ * @param heapBytesMax for the sessions of this node's connections; below feature level 5 also the default of the two limits before it
+ */
 public record MqttSettings(
         SessionSettings session,
         String defaultTopic,
+        int defaultTopicPartitions,
         int recordBytesMax,
         int replicationFactor,
         int clientIdCharsMax,
@@ -21,6 +26,7 @@ public record MqttSettings(
         int sharedSubscriptionsMax,
         long sessionsBytesMax,
         long retainedBytesMax,
+        long heapBytesMax,
         int batchBytesMax,
         Duration idleCheckpointInterval,
         Duration sweepInterval,
@@ -34,7 +40,7 @@ public record MqttSettings(
     private static final int TWO_BYTES_MAX = 0xFFFF;
     private static final int PACKET_BYTES_MAX = 256 << 20;
 
-    /** @param stateBytesMax the memory for sessions and retained messages together, unless the settings say otherwise */
+    /** @param stateBytesMax the memory for sessions and retained messages together */
     static MqttSettings from(Config root, boolean hasAuthorizer, long stateBytesMax) {
         Config mqtt = root.getConfig("akkord.mqtt");
         String chosenTopic = mqtt.getString("default-topic");
@@ -46,6 +52,7 @@ public record MqttSettings(
                 // A message is held several times on its way to the log and back.
                 session(mqtt, hasAuthorizer, stateBytesMax / 3),
                 defaultTopic,
+                number(mqtt, "default-topic-partitions", 1, Integer.MAX_VALUE),
                 bytes(mqtt, "packet-size-max") + MqttTopics.RECORD_OVERHEAD_BYTES,
                 number(mqtt, "replication-factor", 1, Short.MAX_VALUE),
                 mqtt.getInt("client-id-length-max"),
@@ -53,8 +60,9 @@ public record MqttSettings(
                 number(mqtt, "ordered-topics-max", 0, PublisherOrder.PREDECESSORS_MAX),
                 mqtt.getInt("rules-max"),
                 mqtt.getInt("shared-subscriptions-max"),
-                bytesOr(mqtt, "sessions-size-max", stateBytesMax / 2),
-                bytesOr(mqtt, "retained-size-max", stateBytesMax / 2),
+                mqtt.getBytes("sessions-size-max"),
+                mqtt.getBytes("retained-size-max"),
+                stateBytesMax / 2,
                 bytes(mqtt, "batch-size-max"),
                 mqtt.getDuration("idle-checkpoint-interval"),
                 mqtt.getDuration("sweep-interval"),
@@ -100,9 +108,5 @@ public record MqttSettings(
 
     private static int bytes(Config mqtt, String path) {
         return (int) Math.min(PACKET_BYTES_MAX, mqtt.getBytes(path));
-    }
-
-    private static long bytesOr(Config mqtt, String path, long automatic) {
-        return mqtt.getBytes(path) == 0 ? automatic : mqtt.getBytes(path);
     }
 }

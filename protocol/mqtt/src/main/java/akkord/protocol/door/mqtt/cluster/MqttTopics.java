@@ -1,9 +1,15 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.config.LiveSettings;
 import akkord.protocol.config.TopicName;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.door.mqtt.state.Shards;
+import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.DurableSettings;
@@ -57,10 +63,11 @@ public final class MqttTopics {
     private final MqttSettings settings;
     private final DurableSettings queues;
     private final TopicConfigs configs;
+    private final LiveSettings live;
 
-    MqttTopics(
-            Client node, MetadataCache metadata, MqttSettings settings, DurableSettings queues, TopicConfigs configs) {
-        this.configs = configs;
+    MqttTopics(Client node, MetadataCache metadata, MqttSettings settings, DurableSettings queues, LiveSettings live) {
+        this.live = live;
+        configs = new TopicConfigs(live);
         this.node = node;
         this.metadata = metadata;
         this.settings = settings;
@@ -72,7 +79,16 @@ public final class MqttTopics {
     }
 
     boolean allExist() {
-        return exists(STATE) && exists(RETAINED) && exists(settings.defaultTopic());
+        return isComplete(STATE) && isComplete(RETAINED) && exists(settings.defaultTopic());
+    }
+
+    /** Whether an internal topic has a partition for each shard, and is not being restored. */
+    boolean isComplete(String name) {
+        return metadata.image()
+                .topic(name)
+                .filter(topic ->
+                        InternalTopics.includes(topic) && topic.partitions().size() >= internalPartitions())
+                .isPresent();
     }
 
     /** Fails if the topic of the state or of the retained messages exists and is not compacted. */
@@ -81,23 +97,27 @@ public final class MqttTopics {
         int recordBytes = settings.recordBytesMax();
         int retainedBytes = Math.max(STATE_BYTES_MAX, recordBytes);
         return CompletableFuture.allOf(
-                        create(STATE, 1, withSize(COMPACTED, STATE_BYTES_MAX)),
-                        create(RETAINED, 1, withSize(COMPACTED, retainedBytes)),
-                        create(settings.defaultTopic()).toCompletableFuture())
+                        create(STATE, internalPartitions(), withSize(COMPACTED, STATE_BYTES_MAX)),
+                        create(RETAINED, internalPartitions(), withSize(COMPACTED, retainedBytes)),
+                        create(settings.defaultTopic(), defaultPartitions(), withSize(Map.of(), recordBytes)))
                 .thenRun(this::requireCompacted)
                 .thenCompose(created -> CompletableFuture.allOf(
+                        addShards(STATE),
+                        addShards(RETAINED),
                         raiseSize(RETAINED, Integer.toString(STATE_BYTES_MAX), retainedBytes),
                         raiseSize(settings.defaultTopic(), null, recordBytes)));
     }
 
     /**
-     * Lets an existing topic take the largest message, unless an operator has given it a limit. If that fails, CONNACK offers less.
+     * Lets an existing topic take the largest message, unless an operator has given it a limit. Below feature level 5, or
+     * if that fails, CONNACK offers less.
      *
      * @param unchosen the topic's setting if no operator has changed it
      */
     private CompletableFuture<Void> raiseSize(String name, @Nullable String unchosen, int bytes) {
         TopicImage topic = metadata.image().topics().get(name);
         if (topic == null
+                || !metadata.image().allows(Feature.MQTT_SHARDS)
                 || !Objects.equals(topic.config().get(MESSAGE_BYTES_MAX), unchosen)
                 || configs.of(topic).maxMessageBytes() >= bytes) return CompletableFuture.completedFuture(null);
         AlterTopicConfigRequest request = AlterTopicConfigRequest.newBuilder()
@@ -116,6 +136,33 @@ public final class MqttTopics {
                                 CallFailure.of(failure).getMessage());
                     return null;
                 });
+    }
+
+    private int internalPartitions() {
+        return metadata.image().allows(Feature.MQTT_SHARDS) ? 1 + Shards.COUNT : 1;
+    }
+
+    /** Below feature level 5 nothing orders the values of one MQTT topic across partitions. */
+    private int defaultPartitions() {
+        return Math.max(
+                live.now().numPartitions(),
+                metadata.image().allows(Feature.MQTT_SHARDS) ? settings.defaultTopicPartitions() : 1);
+    }
+
+    private CompletableFuture<?> addShards(String name) {
+        if (isComplete(name)) return CompletableFuture.completedFuture(null);
+        return CompletableFuture.completedFuture(AddPartitionsRequest.newBuilder()
+                        .setName(name)
+                        .setTotal(internalPartitions())
+                        .build())
+                .thenCompose(node.service(Topics.class)::addPartitions)
+                .handle((added, failure) -> {
+                    // Another node may have added them first.
+                    if (failure != null && !CallFailure.of(failure).is(ErrorCode.INVALID_PARTITIONS))
+                        throw CallFailure.of(failure);
+                    return name;
+                })
+                .thenCompose(added -> metadata.await(image -> isComplete(name), settings.stateTimeout()));
     }
 
     private static Map<String, String> withSize(Map<String, String> config, int bytes) {

@@ -1,104 +1,186 @@
 package akkord.protocol.door.mqtt.cluster;
 
-import akkord.protocol.codec.LogRecord;
-import akkord.protocol.domain.TopicId;
-import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.TopicFilters;
+import akkord.protocol.door.mqtt.session.Outcome;
+import akkord.protocol.door.mqtt.shard.HeldShards;
+import akkord.protocol.door.mqtt.shard.Shard;
+import akkord.protocol.door.mqtt.shard.ShardQueries;
+import akkord.protocol.door.mqtt.state.LateRecords;
+import akkord.protocol.door.mqtt.state.Offsets;
+import akkord.protocol.door.mqtt.state.Pages;
 import akkord.protocol.door.mqtt.state.RetainedLimit;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
-import akkord.protocol.door.mqtt.state.RetainedTable;
-import akkord.protocol.services.fanout.SharedReader;
-import akkord.protocol.services.fanout.TopicFollower;
+import akkord.protocol.door.mqtt.state.Shards;
+import akkord.protocol.grpc.v1.MqttFilters;
+import akkord.protocol.grpc.v1.MqttRetainedUsage;
+import akkord.protocol.grpc.v1.MqttShardEntry;
+import akkord.protocol.grpc.v1.MqttShardPage;
+import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
+import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.common.InFlightBytes;
+import akkord.protocol.services.fanout.FanOut;
+import akkord.protocol.time.SteadyTime;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
-/**
- * The node's retained messages: the shell of a {@link RetainedTable}. It loads the topic of retained messages, and from feature level 5
- * on continues in the routed topics with a {@link RetainedFeed}. Any thread.
- */
-public final class RetainedStore implements TopicFollower.Listener {
+/** The retained messages of all shards, as this node's connections read and limit them. Any thread. */
+public final class RetainedStore {
 
-    private final RetainedMessages messages = new RetainedMessages();
+    /** Bounds the pages and large messages on their way to connections. */
+    private static final long READING_BYTES_MAX = 8 << 20;
+
+    private static final int PAGE_BYTES = 64 << 10;
+
+    private final StateStore state;
+    private final FanOut fanOut;
+    private final HeldShards held;
+    private final ShardQueries queries;
     private final RetainedLimit limit;
-    private final RetainedTable table;
-    private volatile @Nullable TopicFollower follower;
-    private volatile @Nullable RetainedFeed feed;
-    private volatile long endOffset;
+    private final ClusterUsage totals;
+    private final LateRecords late = new LateRecords();
+    private final InFlightBytes reading = new InFlightBytes(READING_BYTES_MAX, Integer.MAX_VALUE);
 
-    RetainedStore(long bytesMax, IntSupplier nodes) {
-        limit = new RetainedLimit(messages, bytesMax, nodes);
-        table = new RetainedTable(messages, limit);
-    }
-
-    /** They are at least as new as the records that this node's subscribers have, unless the feed has fallen back to the log. */
-    public RetainedMessages messages() {
-        RetainedFeed own = feed;
-        if (own != null) own.apply();
-        return messages;
+    RetainedStore(
+            StateStore state,
+            FanOut fanOut,
+            HeldShards held,
+            ShardQueries queries,
+            RetainedLimit limit,
+            ClusterUsage totals) {
+        this.totals = totals;
+        this.state = state;
+        this.fanOut = fanOut;
+        this.held = held;
+        this.queries = queries;
+        this.limit = limit;
     }
 
     /** If not, a publisher must write its message to the topic of retained messages too. */
     public boolean followsLog() {
-        RetainedFeed own = feed;
-        return own != null && own.isStarted();
+        return state.isSpread();
     }
 
-    /** The offset up to which this node has read the topic of retained messages. */
+    /** The offset up to which this node has read the common shard's retained messages. */
     public long endOffset() {
-        return endOffset;
+        Shard common = held.get(Shards.COMMON);
+        return common == null ? 0 : common.savedEnd();
     }
 
-    /** Completes when this node has all retained messages that are committed now. */
+    /** After this, queries find all retained messages that are committed now. */
     public CompletionStage<Void> sync() {
-        RetainedFeed own = feed;
-        return own != null && own.canStart() ? own.sync() : syncSaved();
+        return followsLog() ? fanOut.sync() : queries.common().thenCompose(Shard::syncSaved);
     }
 
-    public void removeExpired() {
-        table.removeExpired(System.currentTimeMillis());
+    public LateRecords late() {
+        return late;
     }
 
-    @Override
-    public void opened(TopicIdPartition partition, long offset) {}
-
-    @Override
-    public void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset) {
-        long nowMillis = System.currentTimeMillis();
-        for (LogRecord record : records) table.readSaved(record, nowMillis);
-        endOffset = nextOffset;
+    /**
+     * Finds the next messages that match one of the filters. They are at least as new as the records that this node's subscribers have.
+     * A large message is a page of its own.
+     *
+     * @param done runs on {@code loop}, unless the result fails
+     */
+    public CompletionStage<Void> search(
+            List<String> filters, String afterKey, Executor loop, Consumer<MqttShardPage> done) {
+        boolean isName = filters.size() == 1 && TopicFilters.isName(filters.get(0));
+        ReadMqttShardsRequest.Builder request = request(
+                        isName ? List.of(state.shardOf(filters.get(0))) : state.shards())
+                .setAfter(afterKey)
+                .setRetainedFilters(MqttFilters.newBuilder().addAllFilters(filters));
+        return ask(request, PAGE_BYTES, loop, page -> {
+                    List<MqttShardEntry> small = page.getEntriesList().stream()
+                            .takeWhile(entry -> entry.getOmittedBytes() == 0)
+                            .toList();
+                    if (small.size() == page.getEntriesCount()) done.accept(page);
+                    else if (small.isEmpty()) return readLarge(page.getEntries(0), loop, done);
+                    else
+                        done.accept(MqttShardPage.newBuilder()
+                                .addAllEntries(small)
+                                .setScannedTo(small.get(small.size() - 1).getKey())
+                                .build());
+                    return CompletableFuture.<Void>completedFuture(null);
+                })
+                .thenCompose(rest -> rest);
     }
 
-    @Override
-    public void deleted(TopicId topic) {
-        table.clear();
-        endOffset = 0;
+    /** Begins a query whose holders must have read as much of the routed topics as this node. */
+    public ReadMqttShardsRequest.Builder request(List<Integer> shards) {
+        ReadMqttShardsRequest.Builder request =
+                ReadMqttShardsRequest.newBuilder().addAllHeads(Offsets.stored(fanOut.heads()));
+        shards.forEach(shard -> request.putShards(shard, 0));
+        return request;
     }
 
-    RetainedLimit limit() {
-        return limit;
+    /** Reserves room for a message. When the reservations add up to the limit, it asks the shards what they really hold.
+     * Below feature level 5 it answers inside the call, which keeps writes in order. */
+    void admit(Message message, Consumer<Outcome> done) {
+        if (limit.tryReserve(message, SteadyTime.millis())) {
+            done.accept(Outcome.WRITTEN);
+            return;
+        }
+        long mark = limit.mark();
+        MqttRetainedUsage usage = MqttRetainedUsage.newBuilder()
+                .setTopic(message.topic())
+                .setPublisher(message.publisher())
+                .build();
+        CompletionStage<Map<Integer, MqttShardPage>> answers = followsLog()
+                ? fanOut.sync()
+                        .thenCompose(synced -> queries.ask(
+                                request(Shards.SPREAD).setUsage(usage).build()))
+                : CompletableFuture.completedFuture(Shards.COMMON)
+                        .thenApply(common -> Map.of(common, held.require(common).usage(usage)));
+        answers.whenComplete((pages, failure) -> done.accept(
+                failure == null
+                        ? admit(message, mark, pages)
+                        : new Outcome.Unknown(CallFailure.of(failure).getMessage())));
     }
 
-    RetainedTable table() {
-        return table;
+    void written(Message message) {
+        limit.written(message.topic());
     }
 
-    CompletionStage<Void> load() {
-        return syncSaved().thenRun(table::loaded);
+    private Outcome admit(Message message, long mark, Map<Integer, MqttShardPage> pages) {
+        totals.set(pages);
+        limit.counted(mark);
+        Reason refusal = limit.reserve(
+                message,
+                pages.values().stream().mapToLong(MqttShardPage::getTopicBytes).sum(),
+                pages.values().stream()
+                        .mapToLong(MqttShardPage::getPublisherBytes)
+                        .sum(),
+                SteadyTime.millis());
+        return refusal == null ? Outcome.WRITTEN : new Outcome.Refused(refusal);
     }
 
-    CompletionStage<Void> syncSaved() {
-        return Objects.requireNonNull(follower, "the store is started").sync();
+    private CompletionStage<Void> readLarge(MqttShardEntry entry, Executor loop, Consumer<MqttShardPage> done) {
+        String topic = RetainedMessages.topic(entry.getKey());
+        return ask(
+                        request(List.of(state.shardOf(topic))).setRetainedTopic(topic),
+                        Math.max(PAGE_BYTES, (int) entry.getOmittedBytes()),
+                        loop,
+                        page -> {
+                            done.accept(page.toBuilder()
+                                    .setScannedTo(entry.getKey())
+                                    .build());
+                            return page;
+                        })
+                .thenAccept(taken -> {});
     }
 
-    void start(SharedReader reader, RetainedFeed ownFeed) {
-        feed = ownFeed;
-        follower = reader.replay(MqttTopics.RETAINED, all -> true, this);
-    }
-
-    void close() {
-        TopicFollower own = follower;
-        if (own != null) own.close();
+    /** The bytes count until the connection has taken the page. */
+    private <T> CompletionStage<T> ask(
+            ReadMqttShardsRequest.Builder request, int bytes, Executor loop, Function<MqttShardPage, T> take) {
+        return reading.take(bytes)
+                .thenCompose(turn -> queries.ask(request.build()))
+                .thenApplyAsync(pages -> take.apply(Pages.merge(pages.values())), loop)
+                .whenCompleteAsync((taken, failure) -> reading.giveBack(bytes), loop);
     }
 }

@@ -1,114 +1,142 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.session.Outcome;
-import akkord.protocol.door.mqtt.state.Owner;
-import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
 import akkord.protocol.services.client.CallFailure;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link Reaper}'s tasks, one at a time for each client id. */
-final class SessionUpkeep {
+/** The actor that runs the {@link Reaper}'s tasks, one at a time for each client id. It watches a client id while it has a task. */
+final class SessionUpkeep extends AbstractBehavior<SessionUpkeep.Command> {
+
+    sealed interface Command {}
+
+    record Review(String clientId) implements Command {}
+
+    record IsIdle(ActorRef<Boolean> replyTo) implements Command {}
+
+    /** The watch is loaded, or a task has ended. */
+    private record Continue(SessionWatch watch, @Nullable Throwable failure) implements Command {}
+
+    /** @param reapers by shard */
+    record Context(
+            IntFunction<Reaper> reapers,
+            StateStore state,
+            SessionWatches watches,
+            MessageLog log,
+            Duration retryAfter) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionUpkeep.class);
 
     /** Bounds the wills and records that wait to be written after a node with many clients has died. */
-    private static final int TASKS_MAX = 1000;
+    static final int TASKS_MAX = 1000;
 
-    private final Reaper reaper;
-    private final StateStore state;
-    private final MessageLog log;
-    private final Executor serial;
+    private final Context node;
     private final Set<String> busy = new HashSet<>();
     private final Set<String> due = new LinkedHashSet<>();
 
-    /** @param serial runs one task at a time; all methods must be called on it */
-    SessionUpkeep(Reaper reaper, StateStore state, MessageLog log, Executor serial) {
-        this.reaper = reaper;
-        this.state = state;
-        this.log = log;
-        this.serial = serial;
+    private SessionUpkeep(ActorContext<Command> actor, Context node) {
+        super(actor);
+        this.node = node;
     }
 
-    boolean isIdle() {
-        return busy.isEmpty();
+    static Behavior<Command> create(Context node) {
+        return Behaviors.supervise(Behaviors.<Command>setup(actor -> new SessionUpkeep(actor, node)))
+                .onFailure(SupervisorStrategy.resume());
     }
 
-    MqttMetrics.Sessions reviewAll() {
-        long sessions = 0;
-        long connected = 0;
-        long subscriptions = 0;
-        long nowMillis = System.currentTimeMillis();
-        for (Owners owners : state.sessions().from("")) {
-            Owner current = owners.current();
-            if (current != null) {
-                sessions++;
-                if (current.isOnline()) connected++;
-                if (current.checkpoint() != null)
-                    subscriptions += current.checkpoint().subscriptions();
-            }
-            if (reaper.review(owners, nowMillis) != null) review(owners.clientId());
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Review.class, this::onReview)
+                .onMessage(Continue.class, this::onContinue)
+                .onMessage(IsIdle.class, this::onIsIdle)
+                .build();
+    }
+
+    private Behavior<Command> onReview(Review review) {
+        if (!busy.contains(review.clientId())) due.add(review.clientId());
+        return startDue();
+    }
+
+    private Behavior<Command> onContinue(Continue next) {
+        SessionWatch watch = next.watch();
+        String clientId = watch.owners().clientId();
+        Throwable failure = next.failure();
+        Reaper.Task task = failure != null
+                ? null
+                : node.reapers().apply(watch.shard).review(watch.owners(), System.currentTimeMillis());
+        if (task != null) {
+            continueAfter(watch, CompletableFuture.completedFuture(task).thenCompose(own -> run(watch, own)));
+            return this;
         }
-        return new MqttMetrics.Sessions(sessions, connected, subscriptions);
-    }
-
-    void review(String clientId) {
-        if (!state.isLoaded() || busy.contains(clientId)) return;
-        Reaper.Task task = reaper.review(state.sessions().get(clientId), System.currentTimeMillis());
-        if (task == null) return;
-        if (busy.size() >= TASKS_MAX) {
-            due.add(clientId);
-            return;
+        if (failure != null) {
+            LOG.debug(
+                    "cannot update the session of {}: {}",
+                    Reason.quoted(clientId),
+                    CallFailure.of(failure).getMessage());
+            getContext().scheduleOnce(node.retryAfter(), getContext().getSelf(), new Review(clientId));
         }
-        busy.add(clientId);
-        run(task)
-                .whenCompleteAsync(
-                        (done, failure) -> {
-                            busy.remove(clientId);
-                            // After a failure the next sweep retries.
-                            if (failure == null) review(clientId);
-                            else
-                                LOG.debug(
-                                        "cannot update the session of {}: {}",
-                                        Reason.quoted(clientId),
-                                        CallFailure.of(failure).getMessage());
-                            reviewDue();
-                        },
-                        serial);
+        busy.remove(clientId);
+        node.watches().release(watch);
+        return startDue();
     }
 
-    private void reviewDue() {
+    private Behavior<Command> onIsIdle(IsIdle question) {
+        question.replyTo().tell(busy.isEmpty());
+        return this;
+    }
+
+    private Behavior<Command> startDue() {
+        if (!node.state().isLoaded()) due.clear();
         while (!due.isEmpty() && busy.size() < TASKS_MAX) {
-            String next = due.iterator().next();
-            due.remove(next);
-            review(next);
+            String clientId = due.iterator().next();
+            due.remove(clientId);
+            busy.add(clientId);
+            SessionWatch watch = node.watches().acquire(clientId);
+            continueAfter(watch, watch.loaded());
         }
+        return this;
     }
 
-    private CompletionStage<Void> run(Reaper.Task task) {
+    private void continueAfter(SessionWatch watch, CompletionStage<Void> step) {
+        getContext().pipeToSelf(step.thenApply(done -> watch), (done, failure) -> new Continue(watch, failure));
+    }
+
+    private CompletionStage<Void> run(SessionWatch watch, Reaper.Task task) {
         Message will = task.will();
-        if (will == null) return state.update(task.changes());
         CompletableFuture<Outcome> published = new CompletableFuture<>();
-        log.publishWill(will, task.generation(), published::complete);
-        return published.thenCompose(outcome -> {
-            if (outcome instanceof Outcome.Unknown unknown)
-                throw Status.UNAVAILABLE.withDescription(unknown.why()).asRuntimeException();
-            if (outcome instanceof Outcome.Refused refused)
-                LOG.warn(
-                        "dropping the will of the MQTT client {}: {}",
-                        Reason.quoted(will.publisher()),
-                        refused.reason().text());
-            return state.update(task.changes());
-        });
+        if (will == null) published.complete(Outcome.WRITTEN);
+        else node.log().publishWill(will, watch, task.generation(), published::complete);
+        return published
+                .thenCompose(outcome -> {
+                    if (outcome instanceof Outcome.Unknown unknown)
+                        throw Status.UNAVAILABLE.withDescription(unknown.why()).asRuntimeException();
+                    if (outcome instanceof Outcome.Refused refused)
+                        LOG.warn(
+                                "dropping the will of the MQTT client {}: {}",
+                                Reason.quoted(watch.owners().clientId()),
+                                refused.reason().text());
+                    return node.state().write(watch.shard, task.changes());
+                })
+                .thenCompose(written -> node.watches().sync());
     }
 }

@@ -3,19 +3,18 @@ package akkord.protocol.door.mqtt.cluster;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.state.Checkpoint;
-import akkord.protocol.door.mqtt.state.Nodes;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.MqttOffset;
 import akkord.protocol.grpc.v1.MqttSharePosition;
+import akkord.protocol.grpc.v1.MqttStart;
 import akkord.protocol.grpc.v1.MqttStoredSubscription;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.fanout.FanOut;
 import akkord.protocol.services.queue.Queues;
 import io.grpc.Status;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -47,12 +46,13 @@ public final class SharedSubscriptions {
     }
 
     private final Context context;
-    private final Nodes nodes;
+    private final LiveNodes nodes;
     private final Map<String, ShareFeed> feeds = new HashMap<>();
     private final Set<String> deleting = new HashSet<>();
     private volatile Set<String> inUse = Set.of();
+    private boolean hasSwept;
 
-    SharedSubscriptions(Context context, Nodes nodes) {
+    SharedSubscriptions(Context context, LiveNodes nodes) {
         this.context = context;
         this.nodes = nodes;
     }
@@ -76,24 +76,29 @@ public final class SharedSubscriptions {
         return inUse.size();
     }
 
-    /** On the serial executor. */
-    void sweep() {
-        Map<String, List<MqttOffset>> starts = new HashMap<>();
-        for (Owners owners : context.state().sessions().from(""))
-            for (MqttStoredSubscription each : sharedOf(owners))
-                starts.computeIfAbsent(each.getFilter(), first -> new ArrayList<>())
-                        .addAll(each.getStartList());
+    /**
+     * Takes the shared subscriptions of all shards. These are read one after the other, and may miss a member that joins meanwhile, so a
+     * queue is created or deleted only when two sweeps agree. On the serial executor.
+     *
+     * @return whether the next sweep is needed soon
+     */
+    boolean sweep(Map<String, MqttStart> starts) {
+        Set<String> before = hasSwept ? inUse : null;
+        hasSwept = true;
         inUse = Set.copyOf(starts.keySet());
+        if (before == null) return true;
         if (!nodes.isDeputy()) {
             close();
-            return;
+            return false;
         }
         Set<String> known = new HashSet<>(feeds.keySet());
         known.addAll(context.state().sharePositions().keySet());
-        for (String filter : known) if (!starts.containsKey(filter) && deleting.add(filter)) delete(filter);
+        for (String filter : known)
+            if (!starts.containsKey(filter) && !before.contains(filter) && deleting.add(filter)) delete(filter);
         starts.forEach((filter, start) -> {
-            if (!deleting.contains(filter)) feed(filter, start);
+            if (before.contains(filter) && !deleting.contains(filter)) feed(filter, start.getOffsetsList());
         });
+        return !before.equals(inUse);
     }
 
     /** On the serial executor. */

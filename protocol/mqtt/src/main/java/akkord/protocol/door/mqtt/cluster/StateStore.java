@@ -7,10 +7,8 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.door.mqtt.state.AccessRules;
 import akkord.protocol.door.mqtt.state.Offsets;
-import akkord.protocol.door.mqtt.state.Owner;
-import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Routes;
-import akkord.protocol.door.mqtt.state.SessionTable;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.MqttNode;
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's copy of the state topic, and its writes to it. A write takes effect when it is read back. Any thread. */
+/** The routes, rules, nodes and positions in the state topic's common partition, and the node's writes to that topic. Any thread. */
 public final class StateStore {
 
     /** Called on the reading thread, after a batch of records is applied. Must not block. */
@@ -46,37 +44,52 @@ public final class StateStore {
 
         void routesChanged();
 
-        void changed(Owners before, Owners after);
+        /** A node has announced itself, or the layout has changed. */
+        void holdersChanged();
+
+        /** Gets all records, for the sessions among them. */
+        void read(List<LogRecord> records, long nextOffset);
+
+        void deleted();
     }
 
-    private record Watcher(String clientId, Consumer<Owners> onOwners) {}
-
     private static final Logger LOG = LoggerFactory.getLogger(StateStore.class);
-    private static final TopicPartition PARTITION = new TopicPartition(MqttTopics.STATE, 0);
 
     private final Writers writers;
     private final String defaultTopic;
-    private final Map<Long, Watcher> watchers = new ConcurrentHashMap<>();
+
     private final Map<String, MqttNode> nodes = new ConcurrentHashMap<>();
     private final Map<String, MqttSharePosition> sharePositions = new ConcurrentHashMap<>();
-    private final long expirySecondsMax;
-    private volatile SessionTable sessions;
+
     private volatile Routes routes;
     private volatile AccessRules rules = AccessRules.NONE;
-    private volatile @Nullable Map<TopicIdPartition, Long> retainedPosition;
+    /** The marks of the layout, and the positions of the shards' retained messages. */
+    private final Map<StateKey, MqttSharePosition> marks = new ConcurrentHashMap<>();
+
+    private volatile CompletableFuture<Void> spread = new CompletableFuture<>();
     private volatile boolean isLoaded;
     private volatile @Nullable TopicFollower follower;
 
-    StateStore(Writers writers, String defaultTopic, long expirySecondsMax) {
-        this.expirySecondsMax = expirySecondsMax;
-        sessions = new SessionTable(expirySecondsMax);
+    StateStore(Writers writers, String defaultTopic) {
+
         this.writers = writers;
         this.defaultTopic = defaultTopic;
         routes = new Routes(defaultTopic, List.of());
     }
 
-    public SessionTable sessions() {
-        return sessions;
+    /** Whether sessions and retained messages have left the common shard. */
+    public boolean isSpread() {
+        return spread.isDone();
+    }
+
+    /** The shards in use. */
+    public List<Integer> shards() {
+        return isSpread() ? Shards.SPREAD : List.of(Shards.COMMON);
+    }
+
+    /** @param name a client id or an MQTT topic */
+    public int shardOf(String name) {
+        return isSpread() ? Shards.of(name) : Shards.COMMON;
     }
 
     public Routes routes() {
@@ -87,25 +100,26 @@ public final class StateStore {
         return rules;
     }
 
-    /** {@code onOwners} gets every change of the client id from the token's claim on. It must not block. */
-    public void watch(long token, String clientId, Consumer<Owners> onOwners) {
-        watchers.put(token, new Watcher(clientId, onOwners));
-    }
-
     /** @param done runs on any thread */
-    public void write(List<StateChange> changes, Consumer<Outcome> done) {
+    public void write(int shard, List<StateChange> changes, Consumer<Outcome> done) {
         List<LogRecord> records = new ArrayList<>(changes.size());
         for (StateChange change : changes)
             records.add(new LogRecord(ByteString.copyFromUtf8(change.key().text()), change.value(), List.of()));
-        writers.write(PARTITION, records, new Lane(), done);
+        writers.write(new TopicPartition(MqttTopics.STATE, shard), records, new Lane(), done);
     }
 
-    /** Completes when this node has applied the changes. Fails with UNAVAILABLE. */
+    /** Writes to the common partition, and completes when this node has applied the changes. Fails with UNAVAILABLE. */
     public CompletionStage<Void> update(List<StateChange> changes) {
+        return write(Shards.COMMON, changes).thenCompose(written -> sync());
+    }
+
+    /** Completes when the changes are committed. Fails with UNAVAILABLE. */
+    public CompletionStage<Void> write(int shard, List<StateChange> changes) {
+        if (changes.isEmpty()) return CompletableFuture.completedFuture(null);
         CompletableFuture<Outcome> written = new CompletableFuture<>();
-        write(changes, written::complete);
-        return written.thenCompose(outcome -> {
-            if (outcome instanceof Outcome.Written) return sync();
+        write(shard, changes, written::complete);
+        return written.thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Written) return;
             String why = outcome instanceof Outcome.Refused refused
                     ? refused.reason().text()
                     : ((Outcome.Unknown) outcome).why();
@@ -121,11 +135,11 @@ public final class StateStore {
     }
 
     void start(SharedReader reader, Observer observer) {
-        follower = reader.replay(MqttTopics.STATE, all -> true, new Applier(observer));
+        follower = reader.replay(MqttTopics.STATE, partition -> partition == Shards.COMMON, new Applier(observer));
     }
 
-    CompletionStage<Void> load() {
-        return sync().thenRun(() -> isLoaded = true);
+    void loaded() {
+        isLoaded = true;
     }
 
     boolean isLoaded() {
@@ -137,27 +151,21 @@ public final class StateStore {
         if (own != null) own.close();
     }
 
-    void unwatch(long token) {
-        watchers.remove(token);
-    }
-
-    boolean isWatched(long token) {
-        return watchers.containsKey(token);
-    }
-
-    boolean hasWatchers() {
-        return !watchers.isEmpty();
-    }
-
     /** A live view of the nodes that have announced that they serve MQTT. */
     Collection<MqttNode> nodes() {
         return nodes.values();
     }
 
-    /** Null until the retained messages follow the log. */
-    @Nullable
-    Map<TopicIdPartition, Long> retainedPosition() {
-        return retainedPosition;
+    /** Its dependents run under the follower's lock, unless they are asynchronous. */
+    CompletableFuture<Void> whenSpread() {
+        return spread.copy();
+    }
+
+    /** The position in the routed topics up to which the shard's retained messages are saved. */
+    Map<TopicIdPartition, Long> retainedPosition(int shard) {
+        MqttSharePosition first = marks.getOrDefault(StateKey.SPREAD, MqttSharePosition.getDefaultInstance());
+        return Offsets.of(
+                marks.getOrDefault(StateKey.retainedPosition(shard), first).getPositionList());
     }
 
     /** By shared filter. */
@@ -170,9 +178,10 @@ public final class StateStore {
         private final Observer observer;
         private final Map<StateKey, MqttStoredRoute> storedRoutes = new HashMap<>();
         private final Map<StateKey, MqttRule> storedRules = new HashMap<>();
-        private final List<Runnable> notices = new ArrayList<>();
+
         private boolean hasNewRoutes;
         private boolean hasNewRules;
+        private boolean hasNewHolders;
 
         Applier(Observer observer) {
             this.observer = observer;
@@ -185,68 +194,50 @@ public final class StateStore {
 
         @Override
         public void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset) {
-            if (partition.partition() != PARTITION.partition()) return;
-            if (isLoaded) sessions.loaded();
+
             for (LogRecord record : records) {
-                sessions.reached(record.offset());
+
                 try {
                     StateKey key = StateKey.parse(record.keyText()).orElse(null);
-                    ByteString value = record.detached().value();
-                    if (key != null) apply(record.offset(), new StateChange(key, value));
+                    if (key != null && !key.isOfSession())
+                        apply(new StateChange(key, record.detached().value()));
                 } catch (InvalidProtocolBufferException | IllegalArgumentException foreign) {
                     LOG.warn("skipping offset {} of {}, which no node has written", record.offset(), MqttTopics.STATE);
                 }
             }
             publish();
+            observer.read(records, nextOffset);
+            if (marks.containsKey(StateKey.SPREAD)) spread.complete(null);
+            if (hasNewHolders) observer.holdersChanged();
+            hasNewHolders = false;
         }
 
         @Override
         public void deleted(TopicId topic) {
             isLoaded = false;
-            retainedPosition = null;
-            sessions = new SessionTable(expirySecondsMax);
-            List.of(storedRoutes, storedRules, nodes, sharePositions).forEach(Map::clear);
+            spread = new CompletableFuture<>();
+            List.of(storedRoutes, storedRules, nodes, sharePositions, marks).forEach(Map::clear);
             hasNewRoutes = true;
             hasNewRules = true;
-            for (Watcher watcher : watchers.values())
-                notices.add(() -> watcher.onOwners().accept(sessions.get(watcher.clientId())));
+            observer.deleted();
             publish();
         }
 
-        private void apply(long offset, StateChange change) throws InvalidProtocolBufferException {
+        private void apply(StateChange change) throws InvalidProtocolBufferException {
             StateKey key = change.key();
             switch (key.kind()) {
-                case PRESENCE, SESSION, CHANGES -> applyToOwners(offset, change);
+                case PRESENCE, SESSION, CHANGES -> {}
                 case ROUTE -> put(storedRoutes, key, change, MqttStoredRoute.parser());
                 case RULE -> put(storedRules, key, change, MqttRule.parser());
                 case NODE -> put(nodes, key.name(), change, MqttNode.parser());
                 case SHARE -> put(sharePositions, key.name(), change, MqttSharePosition.parser());
-                case RETAINED ->
-                    retainedPosition = change.value() == null
-                            ? null
-                            : Offsets.of(
-                                    MqttSharePosition.parseFrom(change.value()).getPositionList());
+                case RETAINED, LAYOUT -> put(marks, key, change, MqttSharePosition.parser());
             }
+            hasNewHolders |= key.kind() == StateKey.Kind.NODE || key.kind() == StateKey.Kind.LAYOUT;
             hasNewRoutes |= key.kind() == StateKey.Kind.ROUTE;
             hasNewRules |= key.kind() == StateKey.Kind.RULE;
         }
 
-        private void applyToOwners(long offset, StateChange change) throws InvalidProtocolBufferException {
-            Owners before = sessions.get(change.key().name());
-            Owners after = sessions.apply(offset, change);
-            if (!isLoaded) return;
-            for (Owner owner : before.all()) if (after.of(owner.token()) == null) notice(owner, after);
-            for (Owner owner : after.all()) notice(owner, after);
-            notices.add(() -> observer.changed(before, after));
-        }
-
-        private void notice(Owner owner, Owners owners) {
-            Watcher watcher = watchers.get(owner.token());
-            if (watcher != null && watcher.clientId().equals(owners.clientId()))
-                notices.add(() -> watcher.onOwners().accept(owners));
-        }
-
-        /** Routes and rules come first, so that a connection has all that were set before its claim. */
         private void publish() {
             if (hasNewRules) rules = new AccessRules(storedRules.values());
             if (hasNewRoutes) {
@@ -255,8 +246,6 @@ public final class StateStore {
             }
             hasNewRules = false;
             hasNewRoutes = false;
-            notices.forEach(Runnable::run);
-            notices.clear();
         }
 
         private <K, V> void put(Map<K, V> map, K key, StateChange change, Parser<V> parser)

@@ -1,8 +1,6 @@
 package akkord.protocol.door.mqtt.cluster;
 
 import akkord.protocol.door.mqtt.packet.Message;
-import akkord.protocol.door.mqtt.state.Owner;
-import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.security.Caller;
 import akkord.protocol.time.SteadyTime;
@@ -15,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * The topics below {@code $SYS}: counters with Mosquitto's names, and events with EMQX's names when a client connects or leaves. Each node
- * makes them for its own subscribers, from its counters and its copy of the sessions, and stores none. Any thread.
+ * makes them for its own subscribers, from its counters and the state topic, and stores none. Any thread.
  */
 public final class SystemTopics {
 
@@ -79,14 +77,13 @@ public final class SystemTopics {
         for (Message each : published) if (!before.contains(each)) publish(each);
     }
 
-    void changed(Owners before, Owners after) {
+    /** A connection writes one presence that is online, and the one that ends it has the time of its CONNECT. */
+    void onPresence(String clientId, MqttPresence presence) {
         if (listeners.isEmpty()) return;
-        Owner old = before.current();
-        Owner next = after.current();
-        if (old != null && old.isOnline() && !after.isHeldBy(old.token()))
-            publish(event(after.clientId(), old, "disconnected"));
-        if (next != null && next.isOnline() && !before.isHeldBy(next.token()))
-            publish(event(after.clientId(), next, "connected"));
+        if (presence.getPhase() == MqttPresence.Phase.PHASE_ONLINE)
+            publish(event(clientId, presence, presence.getSinceMs(), "connected"));
+        else if (presence.getConnectedMs() != 0)
+            publish(event(clientId, presence, presence.getConnectedMs(), "disconnected"));
     }
 
     private void publish(Message message) {
@@ -99,15 +96,14 @@ public final class SystemTopics {
     }
 
     /** The client id must be one level of the topic; the payload has it unchanged. */
-    private static Message event(String clientId, Owner owner, String name) {
-        MqttPresence presence = owner.presence();
+    private static Message event(String clientId, MqttPresence presence, long connectedMillis, String name) {
         String topic = "$SYS/brokers/" + presence.getNode().getId() + "/clients/" + clientId.replaceAll("[/+#]", "_")
                 + "/" + name;
         String json = "{\"clientid\":" + quoted(clientId)
                 + ",\"username\":" + quoted(presence.getPrincipal().replaceFirst("^" + Caller.USER_PREFIX, ""))
                 + ",\"ipaddress\":" + quoted(presence.getAddress())
                 + ",\"proto_ver\":" + presence.getProtocolLevel()
-                + ",\"connected_at\":" + presence.getSinceMs()
+                + ",\"connected_at\":" + connectedMillis
                 + ",\"ts\":" + System.currentTimeMillis() + "}";
         return new Message(topic, ByteString.copyFromUtf8(json), 0, false, Message.Properties.NONE, "");
     }

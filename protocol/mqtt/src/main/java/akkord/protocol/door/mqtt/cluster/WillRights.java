@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 record WillRights(StateStore state, Authorizer authorizer) {
 
     @Nullable
-    Reason refusal(Message will) {
-        Owner owner = state.sessions().get(will.publisher()).current();
+    Reason refusal(Message will, @Nullable Owner owner) {
         // Only a node that was taken for dead gets here after the session has ended, and its will is a repetition.
         if (owner == null) return null;
         String host =

@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Passes MQTT's records to the {@link Appender}, while the node has its lease and their connection is not taken over. Any thread. */
-final class Writers {
+final class Writers implements Appender.Gate<Lane> {
 
     static final Outcome.Unknown TAKEN_OVER =
             new Outcome.Unknown("this connection was taken over, or an earlier write of it has failed");
@@ -40,8 +40,7 @@ final class Writers {
         this.settings = settings;
         this.executor = executor;
         // After a failure the partition has been unavailable for as long as a write may take.
-        appender = new Appender<>(
-                store, this::admit, settings.batchBytesMax(), Appender.AfterFailure.FAIL_WAITING, executor);
+        appender = new Appender<>(store, this, settings.batchBytesMax(), Appender.AfterFailure.FAIL_WAITING, executor);
     }
 
     static Outcome outcome(CallFailure failure) {
@@ -80,7 +79,15 @@ final class Writers {
         return lease;
     }
 
-    private CompletionStage<List<Write<Lane>>> admit(TopicPartition partition, List<Write<Lane>> batch) {
+    @Override
+    public CompletionStage<Boolean> allowsRetry(TopicPartition partition, List<Write<Lane>> batch) {
+        if (partition.topic().equals(MqttTopics.STATE)) return completedFuture(true);
+        return lease.await().thenApply(held -> batch.stream()
+                .allMatch(write -> write.sender().mayWrite.getAsBoolean()));
+    }
+
+    @Override
+    public CompletionStage<List<Write<Lane>>> admit(TopicPartition partition, List<Write<Lane>> batch) {
         CompletableFuture<Void> held = partition.topic().equals(MqttTopics.STATE)
                 ? completedFuture(null)
                 : lease.await().toCompletableFuture();

@@ -68,8 +68,7 @@ final class Admission {
                 "MQTT's topics are not available: " + CallFailure.of(failure).getMessage());
     }
 
-    static @Nullable Reason refusalOfSession(Broker broker, Identity identity) {
-        Owners owners = broker.state().sessions().get(identity.clientId());
+    static @Nullable Reason refusalOfSession(Broker broker, Identity identity, Owners owners) {
         if (broker.settings().session().bindsSessionsToUsers()
                 && owners.belongsToOtherThan(identity.principal(), System.currentTimeMillis()))
             return Session.OTHER_USER;

@@ -3,6 +3,7 @@ package akkord.protocol.door.mqtt.connection;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.cluster.Broker;
 import akkord.protocol.door.mqtt.cluster.Lane;
+import akkord.protocol.door.mqtt.cluster.SessionWatch;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.session.Outcome;
@@ -24,13 +25,15 @@ final class ClientPublishing implements Publishing {
     private final ClientAccess access;
     private final Executor loop;
     private final Lane lane;
+    private final SessionWatch watch;
     private long generation;
     private @Nullable OrderedWrites writes;
     private long producerId = NO_PRODUCER;
     private Map<TopicPartition, Integer> nextSequences = Map.of();
 
-    ClientPublishing(Broker broker, ClientAccess access, Executor loop, String clientId, long token) {
-        lane = new Lane(() -> broker.state().sessions().get(clientId).isHeldBy(token));
+    ClientPublishing(Broker broker, ClientAccess access, Executor loop, SessionWatch watch, long token) {
+        this.watch = watch;
+        lane = new Lane(() -> watch.owners().isHeldBy(token));
         this.broker = broker;
         this.access = access;
         this.loop = loop;
@@ -71,7 +74,14 @@ final class ClientPublishing implements Publishing {
     @Override
     public void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done) {
         if (message.retain() && !broker.retained().followsLog())
-            broker.retained().sync().thenRunAsync(() -> reserveNumbers(message, packetId, done), loop);
+            broker.retained()
+                    .sync()
+                    .whenCompleteAsync(
+                            (synced, failure) -> {
+                                if (failure == null) reserveNumbers(message, packetId, done);
+                                else done.accept(null);
+                            },
+                            loop);
         else reserveNumbers(message, packetId, done);
     }
 
@@ -113,7 +123,7 @@ final class ClientPublishing implements Publishing {
 
     @Override
     public void publishWill(Message will, Consumer<Outcome> done) {
-        broker.log().publishWill(will, generation - 1, onLoop(done));
+        broker.log().publishWill(will, watch, generation - 1, onLoop(done));
     }
 
     private OrderedWrites writes() {

@@ -7,7 +7,8 @@ import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.session.Subscribing;
-import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.door.mqtt.state.Origin;
+import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.services.fanout.Subscriber;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.queue.Queues;
@@ -15,7 +16,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one client's messages from the shared reader, the retained messages and the queues of shared subscriptions. */
@@ -66,7 +69,7 @@ final class ClientSubscribing implements Subscribing {
 
     @Override
     public void syncRetained(Runnable done) {
-        broker.retained().sync().thenRunAsync(done, loop);
+        retrying(() -> broker.retained().sync().thenRun(() -> loop.execute(done)));
     }
 
     @Override
@@ -164,8 +167,13 @@ final class ClientSubscribing implements Subscribing {
     }
 
     @Override
-    public RetainedMessages retained() {
-        return broker.retained().messages();
+    public void searchRetained(List<String> filters, String afterKey, Consumer<MqttShardPage> done) {
+        retrying(() -> broker.retained().search(filters, afterKey, loop, page -> loop.run(() -> done.accept(page))));
+    }
+
+    @Override
+    public boolean mayBeLate(Origin origin) {
+        return broker.retained().late().mayBeLate(origin);
     }
 
     @Override
@@ -195,5 +203,13 @@ final class ClientSubscribing implements Subscribing {
 
     private long retryMillis() {
         return broker.settings().retryAfter().toMillis();
+    }
+
+    private void retrying(Supplier<CompletionStage<Void>> query) {
+        if (isClosed) return;
+        query.get().exceptionally(failure -> {
+            loop.execute(() -> loop.after(retryMillis(), () -> retrying(query)));
+            return null;
+        });
     }
 }

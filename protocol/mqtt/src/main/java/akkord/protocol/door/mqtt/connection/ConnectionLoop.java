@@ -10,4 +10,7 @@ interface ConnectionLoop extends Executor {
 
     /** Has the session look for messages. Any thread. */
     void wake();
+
+    /** Runs the task now. A bug in it ends the connection. Event loop only. */
+    void run(Runnable task);
 }

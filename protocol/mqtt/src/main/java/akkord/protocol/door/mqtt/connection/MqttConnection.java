@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import akkord.protocol.door.mqtt.cluster.Broker;
+import akkord.protocol.door.mqtt.cluster.SessionWatch;
 import akkord.protocol.door.mqtt.packet.ClientPacket;
 import akkord.protocol.door.mqtt.packet.ClientPacket.ClientLimits;
 import akkord.protocol.door.mqtt.packet.ClientPacket.Connect;
@@ -33,6 +34,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +67,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     private final long token = Admission.newToken();
     private String clientId = "";
     private @Nullable Session session;
+    private @Nullable SessionWatch watch;
     private @Nullable ClientAccess access;
     private @Nullable Future<?> timer;
     private long lastHeardMillis;
@@ -173,7 +177,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     @Override
     public void write(List<StateChange> changes, Runnable onFailure) {
-        broker.state().write(changes, outcome -> {
+        broker.state().write(Objects.requireNonNull(watch).shard(), changes, outcome -> {
             if (!(outcome instanceof Outcome.Written)) execute(onFailure);
         });
     }
@@ -192,7 +196,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     public void release() {
         releaseWill();
         memory.close();
-        broker.release(token, clientId);
+        broker.release(token, Objects.requireNonNull(watch));
     }
 
     private void releaseWill() {
@@ -205,7 +209,8 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     }
 
     /** Runs a task, and then handles the packets that the session has room for. A bug ends only this connection. */
-    private void run(Runnable task) {
+    @Override
+    public void run(Runnable task) {
         try {
             task.run();
             if (!isReading) readPackets();
@@ -303,8 +308,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     private void logIn(Connect connect) {
         hasConnect = true;
         output.use(PacketWriter.of(connect.version(), connect.limits()));
-        // Shares the table's copy of the string.
-        clientId = broker.state().sessions().get(Admission.clientId(connect)).clientId();
+        clientId = Admission.clientId(connect);
         Reason refusal = Admission.refusalOfClientId(broker, connect);
         if (refusal != null) {
             end(refusal);
@@ -322,17 +326,31 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     private void awaitState(Connect connect, Login login) {
         connection.loggedIn();
-        broker.ready()
-                .toCompletableFuture()
-                .copy()
-                .orTimeout(broker.settings().stateTimeout().toMillis(), MILLISECONDS)
-                .whenComplete((ready, failure) -> execute(() -> {
-                    if (failure == null) open(connect, login);
-                    else end(Admission.unavailable(failure));
-                }));
+        whenDone(broker.ready(), () -> {
+            SessionWatch own = broker.watches().acquire(clientId);
+            watch = own;
+            // The sync gives the connection all routes and rules that were set before its CONNECT.
+            whenDone(
+                            own.loaded().thenCombine(broker.state().sync(), (loaded, synced) -> own),
+                            () -> open(connect, login, own))
+                    .thenRun(() -> execute(() -> {
+                        if (session == null) broker.release(token, own);
+                    }));
+        });
     }
 
-    private void open(Connect connect, Login login) {
+    /** Runs the next step of CONNECT on the event loop, or refuses the connection. */
+    private CompletionStage<?> whenDone(CompletionStage<?> step, Runnable next) {
+        return step.toCompletableFuture()
+                .copy()
+                .orTimeout(broker.settings().stateTimeout().toMillis(), MILLISECONDS)
+                .handle((done, failure) -> {
+                    execute(failure == null ? next : () -> end(Admission.unavailable(failure)));
+                    return step;
+                });
+    }
+
+    private void open(Connect connect, Login login, SessionWatch own) {
         if (isRefused) return;
         Identity identity = new Identity(
                 clientId,
@@ -341,11 +359,12 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
                 login.caller().principal(),
                 connection.address().getHostAddress());
         ClientAccess rights = new ClientAccess(broker, login, clientId);
-        ClientPublishing publishing = new ClientPublishing(broker, rights, this, clientId, token);
-        Reason refusal = Admission.refusalOfSession(broker, identity);
+        ClientPublishing publishing = new ClientPublishing(broker, rights, this, own, token);
+        Reason refusal = Admission.refusalOfSession(broker, identity, own.owners());
         if (refusal == null && connect.will() != null)
             refusal = publishing.refusal(connect.will().message());
-        if (refusal == null) refusal = broker.sessionLimit().reserve(connect, clientId);
+        if (refusal == null)
+            refusal = broker.sessionLimit().reserve(connect, own.owners().current());
         if (refusal != null) {
             end(refusal);
             return;
@@ -363,7 +382,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
                 new ClientSubscribing(broker, rights, this, window));
         access = rights;
         session = opened;
-        broker.state().watch(token, clientId, owners -> execute(() -> opened.onOwners(owners)));
+        broker.watches().listen(own, token, owners -> execute(() -> opened.onOwners(owners)));
         opened.start();
     }
 

@@ -118,6 +118,11 @@ public final class MessageRecords {
                 && record.headers().get(2).valueOrEmpty().equals(ONE);
     }
 
+    /** The client id of a record for which {@link #isRetained} holds. */
+    public static ByteString publisher(LogRecord record) {
+        return record.headers().get(1).valueOrEmpty();
+    }
+
     public static LogRecord withHeader(LogRecord record, String name, String value) {
         return record.withHeader(MessageHeaders.of(name, value));
     }

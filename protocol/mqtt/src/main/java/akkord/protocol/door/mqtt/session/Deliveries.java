@@ -122,16 +122,16 @@ final class Deliveries {
             });
         } else if (delivery.source() instanceof Delivery.Retained retained) {
             isReading = true;
-            parts.subscribing().syncRetained(() -> {
+            parts.subscribing().syncRetained(() -> parts.subscribing().readRetained(retained.topic(), present -> {
                 isReading = false;
-                if (unsent.contains(packetId)) resend(packetId, delivery, retainedToResend(retained, delivery.qos()));
+                if (unsent.contains(packetId))
+                    resend(packetId, delivery, retainedToResend(retained, present, delivery.qos()));
                 parts.advance().run();
-            });
+            }));
         } else release(packetId);
     }
 
-    private @Nullable Message retainedToResend(Delivery.Retained source, int qos) {
-        RetainedMessage present = parts.subscribing().retained().get(source.topic());
+    private @Nullable Message retainedToResend(Delivery.Retained source, @Nullable RetainedMessage present, int qos) {
         if (present == null || source.isReplacedBy(present, qos)) return null;
         return parts.subscribing().mayReceive(present.message(), null) ? present.message() : null;
     }

@@ -2,67 +2,99 @@ package akkord.protocol.door.mqtt.session;
 
 import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.grpc.v1.MqttShardEntry;
+import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.FilterTrie;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the retained messages of some subscriptions, in steps that each look at one topic. A single filter skips the topics that it
- * cannot match. Many filters share one pass over all topics, because each filter such as {@code fleet/+/alarm} visits the whole fleet.
- * Each subscription's {@link Subscription#retainedAfter} shows how far it has come, so another node can continue.
+ * Goes through the retained messages of some subscriptions, a page at a time. Each subscription's {@link Subscription#retainedAfter} shows
+ * how far it has come, so another node can continue.
  */
 final class RetainedSearch {
+
     record Found(Subscription subscription, RetainedMessage retained) {}
 
-    private final RetainedMessages messages;
+    /** A larger page is a single message. It is read again if the client cannot take it at once. */
+    private static final int KEPT_BYTES_MAX = 64 << 10;
+
     private final List<Subscription> subscriptions;
     private final FilterTrie<Subscription> filters = new FilterTrie<>(FilterSyntax.MQTT);
-
-    /** The subscriptions that match the {@link #topic} and have not had its message. */
+    /** The subscriptions that match the page's current entry and have not had its message. */
     private final ArrayDeque<Subscription> matching = new ArrayDeque<>(1);
 
-    private String topic;
+    private @Nullable MqttShardPage page;
+    private int nextEntry;
+    /** The key after which the page begins. */
+    private String after;
+
     private boolean isDone;
 
-    RetainedSearch(RetainedMessages messages, List<Subscription> subscriptions) {
-        this.messages = messages;
+    RetainedSearch(List<Subscription> subscriptions) {
         this.subscriptions = subscriptions;
         subscriptions.forEach(each -> filters.add(each.filter, each));
-        topic = subscriptions.stream()
-                .map(each -> Objects.requireNonNull(each.retainedAfter))
-                .min(RetainedMessages::compare)
+        after = subscriptions.stream()
+                .map(each -> RetainedMessages.key(Objects.requireNonNull(each.retainedAfter)))
+                .min(Comparator.naturalOrder())
                 .orElseThrow();
+    }
+
+    List<String> filters() {
+        return subscriptions.stream().map(each -> each.filter).toList();
+    }
+
+    String after() {
+        return after;
     }
 
     boolean isDone() {
         return isDone;
     }
 
+    boolean needsPage() {
+        return page == null;
+    }
+
+    long bytes() {
+        return page == null ? 0 : page.getSerializedSize();
+    }
+
+    void accept(MqttShardPage next) {
+        page = next;
+        nextEntry = 0;
+        matching.clear();
+    }
+
+    void dropLargePage() {
+        if (page != null && page.getEntriesCount() == 1 && bytes() > KEPT_BYTES_MAX) page = null;
+    }
+
     /** Null if this step has found nothing. */
     @Nullable
     Found step() {
-        if (matching.isEmpty()) nextTopic();
+        MqttShardPage own = Objects.requireNonNull(page);
+        if (matching.isEmpty() && nextEntry < own.getEntriesCount())
+            filters.match(RetainedMessages.topic(own.getEntries(nextEntry++).getKey()), matching::add);
         Subscription next = matching.poll();
-        if (next == null || next.retainedAfter == null || RetainedMessages.compare(topic, next.retainedAfter) <= 0)
-            return null;
-        next.retainedAfter = topic;
-        RetainedMessage retained = messages.get(topic);
-        return retained == null ? null : new Found(next, retained);
+        Found found = next == null ? null : found(next, own.getEntries(nextEntry - 1));
+        if (matching.isEmpty() && nextEntry == own.getEntriesCount()) {
+            page = null;
+            after = own.getScannedTo();
+            isDone = !own.hasScannedTo() || subscriptions.stream().allMatch(each -> each.retainedAfter == null);
+            if (isDone) subscriptions.forEach(each -> each.retainedAfter = null);
+        }
+        return found;
     }
 
-    private void nextTopic() {
-        RetainedMessage next = subscriptions.size() == 1
-                ? messages.nextCandidate(subscriptions.get(0).filter, topic)
-                : messages.after(topic);
-        if (next == null) {
-            isDone = true;
-            subscriptions.forEach(each -> each.retainedAfter = null);
-            return;
-        }
-        topic = next.message().topic();
-        filters.match(topic, matching::add);
+    private static @Nullable Found found(Subscription subscription, MqttShardEntry entry) {
+        if (subscription.retainedAfter == null
+                || entry.getKey().compareTo(RetainedMessages.key(subscription.retainedAfter)) <= 0) return null;
+        subscription.retainedAfter = RetainedMessages.topic(entry.getKey());
+        return new Found(subscription, RetainedMessages.message(entry));
     }
 }

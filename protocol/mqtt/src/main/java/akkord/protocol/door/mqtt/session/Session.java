@@ -147,7 +147,7 @@ public final class Session {
 
     /** The heap of subscriptions and topic aliases. */
     public long keptBytes() {
-        return subscriptions.bytes() + requests.aliasBytes();
+        return subscriptions.heapBytes() + requests.aliasBytes();
     }
 
     /** Call for every change of the client id from this connection's claim on, in the order of the state topic. */
@@ -316,6 +316,8 @@ public final class Session {
         if (phase == Phase.LEAVING) release();
         else if (own != null && own.presence().getKicked())
             endNow(new Reason(ReasonCode.ADMINISTRATIVE_ACTION, "an operator has disconnected this client"));
+        else if (own == null)
+            endNow(new Reason(ReasonCode.SERVER_BUSY, "the session has moved or ended; connect again"));
         else endNow(new Reason(ReasonCode.SERVER_BUSY, "the cluster has taken this node for dead; connect again"));
     }
 
@@ -345,6 +347,7 @@ public final class Session {
         if (last != null) {
             MqttPresence.Builder offline = last.toBuilder()
                     .setPhase(MqttPresence.Phase.PHASE_OFFLINE)
+                    .setConnectedMs(last.getSinceMs())
                     .setSinceMs(link.nowMillis())
                     .setSessionExpirySeconds((int) expirySeconds);
             if (!keepsWill || !wasAccepted) offline.clearWill();

@@ -3,7 +3,10 @@ package akkord.protocol.door.mqtt.session;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.state.Origin;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.services.fanout.core.Match;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +38,7 @@ public interface Subscribing {
     /** Waits until the {@link #heads} have passed all messages that are committed now. */
     void syncHeads(Runnable done);
 
-    /** Waits until this node has all retained messages that are committed now. */
+    /** Waits until searches find all retained messages that are committed now. */
     void syncRetained(Runnable done);
 
     /** The offset up to which this node has read the retained messages. */
@@ -67,8 +70,19 @@ public interface Subscribing {
     /** Reads a message again. Gives null if its record was deleted or the client may no longer receive it. */
     void read(TopicIdPartition partition, long offset, Consumer<@Nullable Message> done);
 
-    /** This node's copy. */
-    RetainedMessages retained();
+    /** Gives the next page of {@link RetainedMessages#search}, without omitted values. It includes all records below the {@link #heads}. */
+    void searchRetained(List<String> filters, String afterKey, Consumer<MqttShardPage> done);
+
+    /** Gives null if the topic has no retained message. */
+    default void readRetained(String topic, Consumer<@Nullable RetainedMessage> done) {
+        searchRetained(
+                List.of(topic),
+                "",
+                page -> done.accept(page.getEntriesCount() == 0 ? null : RetainedMessages.message(page.getEntries(0))));
+    }
+
+    /** See {@link akkord.protocol.door.mqtt.state.LateRecords}. */
+    boolean mayBeLate(Origin origin);
 
     void close();
 }

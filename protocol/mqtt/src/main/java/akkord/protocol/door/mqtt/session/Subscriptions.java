@@ -12,7 +12,6 @@ import akkord.protocol.door.mqtt.packet.ServerPacket;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.session.Delivery.WithMessage;
 import akkord.protocol.door.mqtt.session.Subscribing.SharedDelivery;
-import akkord.protocol.door.mqtt.state.Generation;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.Origin;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
@@ -43,6 +42,8 @@ final class Subscriptions {
 
     /** So many filters with a {@code +} share one {@link RetainedSearch}. */
     private static final int SHARED_SEARCH_MIN = 8;
+    /** Bounds the filters that are sent with each query of a search. */
+    private static final int SHARED_SEARCH_CHARS_MAX = 64 << 10;
 
     private final SessionParts parts;
     private final Subscribing source;
@@ -53,6 +54,7 @@ final class Subscriptions {
     private Map<String, Subscription> retainedDue = Map.of();
 
     private @Nullable RetainedSearch search;
+    private @Nullable RetainedCheck check;
 
     /** The position when the search began. Nothing is polled until it ends. */
     private Map<TopicIdPartition, Long> searchPosition = Map.of();
@@ -63,7 +65,9 @@ final class Subscriptions {
     private Map<TopicIdPartition, Long> offlineUntil = Map.of();
 
     private long bytes;
+    /** The syncs and pages of retained messages that the session waits for. */
     private int retainedSyncs;
+
     private int storedPositionHash;
     private boolean isSharedTurn;
 
@@ -93,7 +97,7 @@ final class Subscriptions {
     }
 
     void store(MqttSession.Builder stored, boolean allowsChanges) {
-        Map<TopicIdPartition, Long> position = byFilter.isEmpty() ? Map.of() : source.position();
+        Map<TopicIdPartition, Long> position = byFilter.isEmpty() ? Map.of() : position();
         storedPositionHash = position.hashCode();
         offlineUntil = beyond(offlineUntil, position);
         // The subscriptions of one SUBSCRIBE keep sharing their start.
@@ -111,12 +115,12 @@ final class Subscriptions {
 
     /** Whether the position differs from the last checkpoint's. A rare wrong answer only delays a checkpoint. */
     boolean hasMoved() {
-        return !byFilter.isEmpty() && source.position().hashCode() != storedPositionHash;
+        return !byFilter.isEmpty() && position().hashCode() != storedPositionHash;
     }
 
-    /** An estimate of the subscriptions' heap. */
-    long bytes() {
-        return bytes;
+    /** An estimate of the heap of the subscriptions, and of the retained messages that wait for the client. */
+    long heapBytes() {
+        return bytes + (search == null ? 0 : search.bytes()) + (check == null ? 0 : check.bytes());
     }
 
     /**
@@ -143,7 +147,7 @@ final class Subscriptions {
         }
         // The filters are in place, so they match every record from these heads on.
         Map<TopicIdPartition, Long> heads = source.heads();
-        Map<TopicIdPartition, Long> unread = beyond(heads, source.position());
+        Map<TopicIdPartition, Long> unread = beyond(heads, position());
         for (Subscription each : added)
             Objects.requireNonNull(byFilter.get(each.filter)).start = each.isShared() ? heads : unread;
         for (Subscription each : repeated) if (each.retainedAfter != null) each.repeatedAt = unread;
@@ -151,12 +155,12 @@ final class Subscriptions {
         ServerPacket ack =
                 new ServerPacket.SubAck(packet.packetId(), codes, firstRefusal == null ? "" : firstRefusal.text());
         boolean hasShared = packet.filters().stream().anyMatch(filter -> TopicFilters.isShared(filter.text()));
-        syncRetained(() -> {
+        syncRetained(() -> beginSearch(() -> {
             // The node that fills a shared subscription's queue learns of its members from their checkpoints.
             if (hasShared) parts.outbox().sendWhenStored(ack);
             else acknowledge(ack);
             done.run();
-        });
+        }));
     }
 
     void unsubscribe(ClientPacket.Unsubscribe packet) {
@@ -205,19 +209,57 @@ final class Subscriptions {
         Subscription first = retainedDue.values().iterator().next();
         List<Subscription> all = List.of(first);
         if (first.filter.contains("+")) {
-            List<Subscription> wide = retainedDue.values().stream()
-                    .filter(each -> each.filter.contains("+"))
-                    .toList();
+            List<Subscription> wide = new ArrayList<>();
+            int chars = 0;
+            for (Subscription each : retainedDue.values()) {
+                if (!each.filter.contains("+")) continue;
+                wide.add(each);
+                chars += each.filter.length();
+                if (chars >= SHARED_SEARCH_CHARS_MAX) break;
+            }
             if (wide.size() >= SHARED_SEARCH_MIN) all = wide;
         }
         for (Subscription each : all) retainedDue = SmallMaps.without(retainedDue, each.filter);
-        searchPosition = source.position();
-        return new RetainedSearch(source.retained(), all);
+        searchPosition = position();
+        return new RetainedSearch(all);
+    }
+
+    /** Reads the first page before SUBACK, so that a few retained messages follow it at once. */
+    private void beginSearch(Runnable done) {
+        if (search != null || retainedDue.isEmpty()) done.run();
+        else {
+            search = nextSearch();
+            readPage(search, done);
+        }
+    }
+
+    private void readPage(RetainedSearch own, Runnable done) {
+        retainedSyncs++;
+        source.searchRetained(own.filters(), own.after(), page -> {
+            retainedSyncs--;
+            own.accept(page);
+            done.run();
+            parts.advance().run();
+            own.dropLargePage();
+        });
+    }
+
+    /** The source's position, before a record that waits for its check. */
+    private Map<TopicIdPartition, Long> position() {
+        Match held = check == null ? null : check.held();
+        if (held == null) return source.position();
+        Map<TopicIdPartition, Long> position = new HashMap<>(source.position());
+        position.put(held.record().partition(), held.record().offset());
+        return position;
     }
 
     private @Nullable WithMessage nextRetained() {
         while (hasRetainedDue() && takeStep()) {
             if (search == null) search = nextSearch();
+            if (search.needsPage()) {
+                readPage(search, () -> {});
+                return null;
+            }
             RetainedSearch.Found found = search.step();
             if (search.isDone()) {
                 search = null;
@@ -248,8 +290,8 @@ final class Subscriptions {
     }
 
     private @Nullable WithMessage nextLogged() {
-        while (takeStep()) {
-            Match match = source.poll();
+        while ((check == null || !check.isWaiting()) && takeStep()) {
+            Match match = check != null && check.held() != null ? check.held() : source.poll();
             if (match == null) break;
             SharedRecord record = match.record();
             Message message = record.decoded(Message.class, Subscriptions::message);
@@ -259,55 +301,38 @@ final class Subscriptions {
         return null;
     }
 
-    /** One delivery for all matching subscriptions, with their highest QoS. Null if none of them wants the message. */
+    /** One delivery for all matching subscriptions, with their highest QoS. Null if none of them wants the message, or it waits for its check. */
     private @Nullable Delivery delivery(Match match, Message message) {
         SharedRecord record = match.record();
         int qos = -1;
         boolean retain = false;
+        boolean isAskedAgain = false;
         List<Integer> identifiers = List.of();
         for (String filter : match.filters()) {
             Subscription subscription = byFilter.get(filter);
             if (subscription == null || isBelow(record, subscription.start)) continue;
             if (subscription.noLocal && isOwn(message)) continue;
             qos = Math.max(qos, Math.min(subscription.qos, message.qos()));
-            retain |= message.retain()
-                    && (subscription.retainAsPublished
-                            || (isBelow(record, subscription.repeatedAt) && isRetainedNow(record)));
+            retain |= message.retain() && subscription.retainAsPublished;
+            isAskedAgain |= isBelow(record, subscription.repeatedAt);
             if (subscription.identifiers.isEmpty()) continue;
             if (identifiers.isEmpty()) identifiers = new ArrayList<>(1);
             identifiers.addAll(subscription.identifiers);
         }
-        if (qos < 0 || (message.retain() && isLate(record, message))) return null;
-        if (qos == 0 && isBelow(record, offlineUntil) && (!message.retain() || isReplaced(record, message)))
-            return null;
+        boolean wasMissed = qos == 0 && isBelow(record, offlineUntil);
+        boolean needsCheck = qos >= 0
+                && message.retain()
+                && (wasMissed || isAskedAgain || source.mayBeLate(new Origin(record.partition(), record.offset())));
+        if (needsCheck || (check != null && check.held() != null)) {
+            if (check == null) check = new RetainedCheck(parts);
+            RetainedCheck.Verdict verdict = check.verdict(match, message);
+            if (verdict == null
+                    || verdict == RetainedCheck.Verdict.LATE
+                    || (wasMissed && verdict == RetainedCheck.Verdict.REPLACED)) return null;
+            retain |= isAskedAgain && verdict == RetainedCheck.Verdict.CURRENT;
+        }
+        if (qos < 0 || (wasMissed && !message.retain())) return null;
         return new Delivery(qos, retain, identifiers, new Delivery.Logged(record.partition(), record.offset()));
-    }
-
-    private boolean isRetainedNow(SharedRecord record) {
-        RetainedMessage current = source.retained().get(record.name());
-        return current != null && origin(record).equals(current.origin());
-    }
-
-    private boolean isReplaced(SharedRecord record, Message message) {
-        RetainedMessage current = source.retained().get(record.name());
-        if (current == null) return false;
-        Origin origin = current.origin();
-        return origin != null
-                ? origin.isAfter(origin(record))
-                : !current.message().payload().equals(message.payload());
-    }
-
-    /** Whether the record was under way when its connection was taken over, and has arrived after the successor's value. */
-    private boolean isLate(SharedRecord record, Message message) {
-        RetainedMessage current = source.retained().get(record.name());
-        return current != null
-                && current.origin() != null
-                && origin(record).isAfter(current.origin())
-                && current.overrides(message, Generation.of(record.record()));
-    }
-
-    private static Origin origin(SharedRecord record) {
-        return new Origin(record.partition(), record.offset());
     }
 
     private @Nullable WithMessage nextShared() {

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stored session: a whole checkpoint, and perhaps a later one that has only the changed subscriptions. It stays encoded, because every
- * node holds the sessions of the whole cluster.
+ * A stored session: a whole checkpoint, and perhaps a later one that has only the changed subscriptions. It stays encoded, because it
+ * is needed only at the next CONNECT.
  *
  * @param sequence of the later of the two
  * @param whole empty if only changes are left of a deleted session
@@ -39,6 +39,13 @@ public record Checkpoint(
                 ? old.withWhole(Objects.requireNonNullElse(change.value(), ByteString.EMPTY))
                 : old.withChanges(change.value());
         return next.equals(NONE) ? null : next;
+    }
+
+    /** The checkpoint with these values of the two keys. Null if neither is stored. */
+    static @Nullable Checkpoint of(ByteString whole, @Nullable ByteString changes)
+            throws InvalidProtocolBufferException {
+        Checkpoint both = NONE.withWhole(whole).withChanges(changes);
+        return both.equals(NONE) ? null : both;
     }
 
     public MqttSession session() {

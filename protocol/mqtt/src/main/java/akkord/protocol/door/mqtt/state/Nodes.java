@@ -9,6 +9,6 @@ public interface Nodes {
 
     boolean isAlive(MqttNode node);
 
-    /** Whether this node looks after the sessions of dead nodes. Normally exactly one does. */
-    boolean isDeputy();
+    /** Whether this node looks after the shard's sessions that no other live node does. Normally exactly one does. */
+    boolean looksAfter(int shard);
 }

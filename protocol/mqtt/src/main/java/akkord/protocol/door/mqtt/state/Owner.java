@@ -56,6 +56,16 @@ public record Owner(
                                 Integer.toUnsignedLong(presence.getWill().getDelaySeconds()), nowMillis));
     }
 
+    /** For an offline owner: when its will or its expiry is due; {@link Long#MAX_VALUE} for never. */
+    long dueMillis() {
+        long seconds = Integer.toUnsignedLong(presence.getSessionExpirySeconds());
+        if (presence.hasWill())
+            seconds =
+                    Math.min(seconds, Integer.toUnsignedLong(presence.getWill().getDelaySeconds()));
+        if (seconds == ClientPacket.FOREVER_SECONDS) return Long.MAX_VALUE;
+        return seconds == 0 || presence.hasWillSender() ? 0 : presence.getSinceMs() + 1000 * seconds;
+    }
+
     public Message will(long nowMillis) {
         MqttWill will = presence.getWill();
         LogRecord record = RecordProtos.record(will.getMessage());
@@ -67,7 +77,11 @@ public record Owner(
     /** The presence once the connection has ended. */
     public MqttPresence.Builder offline(long nowMillis) {
         MqttPresence.Builder next = presence.toBuilder();
-        return isOnline() ? next.setPhase(Phase.PHASE_OFFLINE).setSinceMs(nowMillis) : next;
+        return isOnline()
+                ? next.setPhase(Phase.PHASE_OFFLINE)
+                        .setConnectedMs(presence.getSinceMs())
+                        .setSinceMs(nowMillis)
+                : next;
     }
 
     /** This owner as it will be once its connection has ended. */

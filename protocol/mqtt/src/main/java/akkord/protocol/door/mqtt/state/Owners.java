@@ -1,10 +1,14 @@
 package akkord.protocol.door.mqtt.state;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** All stored connections of one client id, at one offset of the state topic. Usually there is one. Immutable. */
 public record Owners(String clientId, List<Owner> all) {
+
+    /** An estimate of the objects of one owner. */
+    private static final int OWNER_BYTES = 500;
 
     public @Nullable Owner of(long token) {
         for (Owner owner : all) if (owner.token() == token) return owner;
@@ -37,5 +41,41 @@ public record Owners(String clientId, List<Owner> all) {
         return current != null
                 && !current.hasExpired(nowMillis)
                 && !current.presence().getPrincipal().equals(principal);
+    }
+
+    /** An estimate of the heap, which also counts against the limit of the sessions. */
+    public long weight() {
+        long bytes = 0;
+        for (Owner owner : all)
+            bytes += (long) OWNER_BYTES
+                    + clientId.length()
+                    + owner.presence().getSerializedSize()
+                    + (owner.checkpoint() == null ? 0 : owner.checkpoint().size());
+        return bytes;
+    }
+
+    /** The records that give the session to another partition, without its connection. */
+    public List<StateChange> offlineCopy(long nowMillis) {
+        Owner current = current();
+        if (current == null) return List.of();
+        StateChange presence = StateKey.presence(clientId, current.token())
+                .set(current.offline(nowMillis).clearWillSender().build());
+        Checkpoint checkpoint = current.checkpoint();
+        return checkpoint == null
+                ? List.of(presence)
+                : List.of(StateKey.session(clientId, current.token()).set(checkpoint.session()), presence);
+    }
+
+    public List<StateChange> deletions() {
+        return all.stream().flatMap(owner -> deletions(owner).stream()).toList();
+    }
+
+    List<StateChange> deletions(Owner owner) {
+        List<StateChange> changes = new ArrayList<>(3);
+        changes.add(StateKey.presence(clientId, owner.token()).delete());
+        changes.add(StateKey.session(clientId, owner.token()).delete());
+        if (owner.checkpoint() != null && owner.checkpoint().changes() != null)
+            changes.add(StateKey.changes(clientId, owner.token()).delete());
+        return changes;
     }
 }

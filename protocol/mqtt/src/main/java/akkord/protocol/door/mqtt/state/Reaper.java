@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for sessions without a connection: marks those of dead nodes as offline, publishes wills, and deletes expired sessions and
- * obsolete records. A session's last node does this while it lives, and the deputy otherwise. The reaper never writes a checkpoint, so
+ * obsolete records. The holder of the shard does this. A live node looks after its own connections, and in the common shard also after
+ * their offline sessions. The reaper never writes a checkpoint, so
  * acting on an outdated table cannot set a session back.
  *
  * @param isOpenHere whether a connection of this node has the token
  * @param claimTimeoutMillis how long the claim of a dead node stays; its node may only seem dead, and still take over the session
  */
-public record Reaper(Nodes nodes, LongPredicate isOpenHere, long claimTimeoutMillis) {
+public record Reaper(int shard, Nodes nodes, LongPredicate isOpenHere, long claimTimeoutMillis) {
 
     /**
      * The shell publishes the will, if there is one, and then writes the changes. It reviews the client id again only when its table
@@ -35,8 +36,9 @@ public record Reaper(Nodes nodes, LongPredicate isOpenHere, long claimTimeoutMil
         for (Owner owner : owners.all()) {
             if (current != null && owner.token() == current.token()) continue;
             boolean isObsolete = !owner.hasPresence() || (current != null && owner.generation() < current.generation());
-            if (isObsolete ? isMine || (current == null && nodes.isDeputy()) : isAbandonedClaim(owner, nowMillis))
-                delete(owners, owner, changes);
+            if (isObsolete
+                    ? isMine || (current == null && nodes.looksAfter(shard))
+                    : isAbandonedClaim(owner, nowMillis)) changes.addAll(owners.deletions(owner));
             else if (!isObsolete && nodes.isAlive(owner.presence().getNode())) isClaimed = true;
         }
         Message will = current != null && isMine ? review(owners, current, isClaimed, nowMillis, changes) : null;
@@ -59,28 +61,32 @@ public record Reaper(Nodes nodes, LongPredicate isOpenHere, long claimTimeoutMil
             changes.add(key.set(
                     (isSender ? next.clearWill().clearWillSender() : next.setWillSender(nodes.self())).build()));
             if (isSender) return current.will(nowMillis);
-        } else if (current.hasExpired(nowMillis)) delete(owners, current, changes);
+        } else if (current.hasExpired(nowMillis)) changes.addAll(owners.deletions(current));
         return null;
     }
 
+    /** Whether a node that does not hold the shard may have a task because of this presence. */
+    public static boolean concerns(MqttNode node, MqttPresence presence) {
+        return node.equals(
+                presence.getPhase() == MqttPresence.Phase.PHASE_OFFLINE
+                        ? presence.getWillSender()
+                        : presence.getNode());
+    }
+
     private boolean isResponsibleFor(MqttPresence presence) {
-        MqttNode sender = presence.getWillSender();
-        MqttNode node = presence.hasWillSender() && nodes.isAlive(sender) ? sender : presence.getNode();
-        return nodes.isAlive(node) ? node.equals(nodes.self()) : nodes.isDeputy();
+        if (presence.hasWillSender() && nodes.isAlive(presence.getWillSender()))
+            return presence.getWillSender().equals(nodes.self());
+        boolean isKnownToItsNode = shard == Shards.COMMON || presence.getPhase() == MqttPresence.Phase.PHASE_ONLINE;
+        return isKnownToItsNode && nodes.isAlive(presence.getNode())
+                ? presence.getNode().equals(nodes.self())
+                : nodes.looksAfter(shard);
     }
 
     private boolean isAbandonedClaim(Owner owner, long nowMillis) {
         MqttPresence claim = owner.presence();
         if (claim.getNode().equals(nodes.self())) return !isOpenHere.test(owner.token());
         return !nodes.isAlive(claim.getNode())
-                && nodes.isDeputy()
+                && nodes.looksAfter(shard)
                 && nowMillis - claim.getSinceMs() >= claimTimeoutMillis;
-    }
-
-    private static void delete(Owners owners, Owner owner, List<StateChange> changes) {
-        changes.add(StateKey.presence(owners.clientId(), owner.token()).delete());
-        changes.add(StateKey.session(owners.clientId(), owner.token()).delete());
-        if (owner.checkpoint() != null && owner.checkpoint().changes() != null)
-            changes.add(StateKey.changes(owners.clientId(), owner.token()).delete());
     }
 }

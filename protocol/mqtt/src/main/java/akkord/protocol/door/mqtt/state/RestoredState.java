@@ -11,24 +11,31 @@ import akkord.protocol.grpc.v1.MqttStoredSubscription;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites the state topic of a backup for a restore. Its records cannot be copied, because they name topic ids, offsets, nodes and
+ * Rewrites one partition of a backup's state topic for a restore. Its records cannot be copied, because they name topic ids, offsets, nodes and
  * producer ids of the former cluster.
  */
 public final class RestoredState {
 
-    private final SessionTable sessions = new SessionTable();
+    private final SessionTable sessions;
     private final Map<StateKey, MqttStoredRoute> routes = new LinkedHashMap<>();
     private final Map<StateKey, MqttSharePosition> positions = new LinkedHashMap<>();
+    private final Map<StateKey, MqttSharePosition> lastRetained = new HashMap<>();
     private final Map<StateKey, StateChange> rules = new LinkedHashMap<>();
 
-    /** Call for every record of the backup's state topic, in order. Skips invalid records, as a node does. */
+    public RestoredState(int partition) {
+        sessions = new SessionTable(partition);
+    }
+
+    /** Call for every record of the partition, in order. Skips invalid records, as a node does. */
     public void add(long offset, ByteString recordKey, @Nullable ByteString value) {
         sessions.reached(offset);
         StateKey key = StateKey.parse(recordKey.toStringUtf8()).orElse(null);
@@ -38,7 +45,13 @@ public final class RestoredState {
             switch (key.kind()) {
                 case PRESENCE, SESSION, CHANGES -> sessions.apply(offset, change);
                 case ROUTE -> put(routes, key, value == null ? null : MqttStoredRoute.parseFrom(value));
-                case SHARE, RETAINED -> put(positions, key, value == null ? null : MqttSharePosition.parseFrom(value));
+                case RETAINED -> {
+                    // The copy of the retained messages may be a moment older than this one, so the last position but
+                    // one is used.
+                    MqttSharePosition last = MqttSharePosition.parseFrom(value == null ? ByteString.EMPTY : value);
+                    positions.put(key, Objects.requireNonNullElse(lastRetained.put(key, last), last));
+                }
+                case SHARE, LAYOUT -> put(positions, key, value == null ? null : MqttSharePosition.parseFrom(value));
                 case RULE -> put(rules, key, value == null ? null : change);
                 case NODE -> {}
             }
@@ -48,7 +61,7 @@ public final class RestoredState {
     }
 
     /**
-     * The records of the new state topic, from offset 0 on. All sessions are offline.
+     * The records of the new partition, from offset 0 on. All sessions are offline.
      *
      * @param translation gives the new place of the first record at or after a former offset
      */

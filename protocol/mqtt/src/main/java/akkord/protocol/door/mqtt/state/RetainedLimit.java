@@ -5,106 +5,107 @@ import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a message may be retained. An admitted message counts until this node has read it back.
- *
- * <p>A quarter above the limit is kept for clients that have not filled the store: those with few retained messages, and those that
- * replace a value by one of about its size. Any thread.
+ * Decides whether a message may be retained. A quarter above the limit is kept for clients that have not filled the store: those with few
+ * retained messages, and those that replace a value by one of about its size. Any thread.
  */
 public final class RetainedLimit {
+
     private static final long SMALL_PUBLISHER_BYTES = 16 << 10;
     private static final long SMALL_GROWTH_BYTES = 1 << 10;
 
-    /** A message that has not come back after this time was not written. */
+    /** A message whose write has not ended after this time was dropped with its connection. */
     private static final long RESERVATION_MILLIS = 120_000;
 
-    private record Reservation(long weight, long growth, boolean isSmall, long sinceMillis) {}
+    private record Reservation(long bytes, long sinceMillis) {}
 
-    private final RetainedMessages messages;
-    private final long bytesMax;
-    private final IntSupplier nodes;
+    private final Usage usage;
     private final Map<String, Reservation> byTopic = new HashMap<>();
-    private long smallBytes;
-    private long largeBytes;
+    /** This node's admitted messages whose writes have not ended. */
+    private long underWayBytes;
+    /** All reservations that have ended, and the part of them that {@link #usage} is known to include. */
+    private long writtenBytes;
 
-    /** @param nodes how many nodes admit messages; each of them may have as much under way as this one */
-    public RetainedLimit(RetainedMessages messages, long bytesMax, IntSupplier nodes) {
-        this.messages = messages;
-        this.bytesMax = bytesMax;
-        this.nodes = nodes;
-    }
+    private long countedBytes;
 
-    /** Null if the message is admitted. At QoS 0 nobody would learn of a refusal, so a replacement is left to {@link #arrived}. */
-    public synchronized @Nullable Reason reserve(Message message, long nowMillis) {
-        long growth = growth(message);
-        if (growth <= 0) return null;
-        Reservation earlier = byTopic.get(message.topic());
-        boolean isSmall = isSmall(message);
-        // Large messages stay within the limit on all nodes together, so they never use up the reserve of the small
-        // ones.
-        int factor = Math.max(1, nodes.getAsInt());
-        long underWay =
-                factor * smallBytes + (isSmall ? 1 : factor) * largeBytes - (earlier == null ? 0 : earlier.growth());
-        if (!fits(message, underWay))
-            return isUnacknowledgedReplacement(message)
-                    ? null
-                    : new Reason(
-                            ReasonCode.QUOTA_EXCEEDED,
-                            "the retained messages have reached their limit of " + bytesMax
-                                    + " bytes (akkord.mqtt.retained-size-max)");
-        if (earlier == null || growth >= earlier.growth()) {
-            Reservation next = new Reservation(RetainedMessages.weight(message), growth, isSmall, nowMillis);
-            count(byTopic.put(message.topic(), next), -1);
-            count(next, 1);
-        }
-        return null;
+    public RetainedLimit(Usage usage) {
+        this.usage = usage;
     }
 
     /**
-     * Call for each new message before it is stored. False if there is no room for it. Its topic then keeps no value, because the old one
-     * would be wrong. That happens only to a replacement at QoS 0, and at twice the limit to records that no node has admitted.
+     * Admits the message if it fits even as a new topic's, which needs no look at the shards. Its weight then counts until
+     * {@link #counted}.
      */
-    public synchronized boolean arrived(Message message) {
-        Reservation own = byTopic.get(message.topic());
-        if (own != null && own.weight() <= RetainedMessages.weight(message)) count(byTopic.remove(message.topic()), -1);
-        long growth = growth(message);
-        if (growth <= 0) return true;
-        return isUnacknowledgedReplacement(message) ? fits(message, 0) : messages.bytes() + growth <= 2 * bytesMax;
+    public synchronized boolean tryReserve(Message message, long nowMillis) {
+        long weight = RetainedMessages.weight(message);
+        if (weight > 0 && usage.retainedBytes() + uncountedBytes() + weight > usage.retainedBytesMax()) return false;
+        count(message.topic(), weight, nowMillis);
+        return true;
+    }
+
+    /**
+     * Null if the message is admitted, as by {@link #tryReserve}. At QoS 0 nobody would learn of a refusal, so a replacement is left to
+     * {@link #keeps}.
+     *
+     * @param topicBytes the weight of the message that it replaces
+     * @param publisherBytes the weight of its publisher's retained messages
+     */
+    public synchronized @Nullable Reason reserve(
+            Message message, long topicBytes, long publisherBytes, long nowMillis) {
+        long growth = RetainedMessages.weight(message) - topicBytes;
+        boolean isSmall =
+                publisherBytes + growth <= SMALL_PUBLISHER_BYTES || (topicBytes > 0 && growth <= SMALL_GROWTH_BYTES);
+        if (!fits(growth, isSmall, isSmall ? 0 : uncountedBytes()) && !(message.qos() == 0 && topicBytes > 0))
+            return new Reason(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the retained messages have reached their limit of " + usage.retainedBytesMax()
+                            + " bytes (akkord.mqtt.retained-size-max)");
+        count(message.topic(), Math.max(0, growth), nowMillis);
+        return null;
+    }
+
+    public synchronized void written(String topic) {
+        Reservation ended = byTopic.remove(topic);
+        if (ended == null) return;
+        underWayBytes -= ended.bytes();
+        writtenBytes += ended.bytes();
+    }
+
+    /** Returns a mark for {@link #counted}. */
+    public synchronized long mark() {
+        return writtenBytes;
+    }
+
+    /** The usage now includes all messages that were written before the mark. */
+    public synchronized void counted(long mark) {
+        countedBytes = Math.max(countedBytes, mark);
+    }
+
+    private long uncountedBytes() {
+        return underWayBytes + writtenBytes - countedBytes;
     }
 
     public synchronized void expireReservations(long nowMillis) {
-        byTopic.values().removeIf(each -> {
-            boolean hasExpired = nowMillis - each.sinceMillis() >= RESERVATION_MILLIS;
-            if (hasExpired) count(each, -1);
-            return hasExpired;
-        });
+        byTopic.values().removeIf(each -> nowMillis - each.sinceMillis() >= RESERVATION_MILLIS);
+        underWayBytes = byTopic.values().stream().mapToLong(Reservation::bytes).sum();
     }
 
-    private void count(@Nullable Reservation reservation, int sign) {
-        if (reservation == null) return;
-        if (reservation.isSmall()) smallBytes += sign * reservation.growth();
-        else largeBytes += sign * reservation.growth();
+    /** False for a replacement at QoS 0 that has no room. Its topic then keeps no value, because the old one would be wrong. */
+    public boolean keeps(Message message, long topicBytes) {
+        long growth = RetainedMessages.weight(message) - topicBytes;
+        return message.qos() > 0 || topicBytes == 0 || fits(growth, growth <= SMALL_PUBLISHER_BYTES, 0);
     }
 
-    private boolean fits(Message message, long bytesUnderWay) {
-        return messages.bytes() + bytesUnderWay + growth(message) <= bytesMax + (isSmall(message) ? bytesMax / 4 : 0);
+    private boolean fits(long growth, boolean isSmall, long otherBytes) {
+        long max = usage.retainedBytesMax();
+        return growth <= 0 || usage.retainedBytes() + otherBytes + growth <= max + (isSmall ? max / 4 : 0);
     }
 
-    private boolean isSmall(Message message) {
-        long growth = growth(message);
-        return messages.bytesOf(message.publisher()) + growth <= SMALL_PUBLISHER_BYTES
-                || (growth <= SMALL_GROWTH_BYTES && messages.get(message.topic()) != null);
-    }
-
-    private boolean isUnacknowledgedReplacement(Message message) {
-        return message.qos() == 0 && messages.get(message.topic()) != null;
-    }
-
-    private long growth(Message message) {
-        RetainedMessage replaced = messages.get(message.topic());
-        return RetainedMessages.weight(message) - (replaced == null ? 0 : RetainedMessages.weight(replaced.message()));
+    private void count(String topic, long bytes, long nowMillis) {
+        written(topic);
+        byTopic.put(topic, new Reservation(bytes, nowMillis));
+        underWayBytes += bytes;
     }
 }

@@ -1,6 +1,8 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,5 +28,12 @@ public record RetainedMessage(
                 && itsGeneration != null
                 && generation.isAfter(itsGeneration)
                 && message.publisher().equals(other.publisher());
+    }
+
+    /** The record for the topic of retained messages. */
+    LogRecord record() {
+        LogRecord record = MessageRecords.record(message);
+        if (generation != null) record = generation.addTo(record);
+        return origin == null ? record : origin.addTo(record);
     }
 }

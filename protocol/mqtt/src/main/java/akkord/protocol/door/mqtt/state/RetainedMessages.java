@@ -1,38 +1,99 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
+import akkord.protocol.grpc.v1.MqttRetainedLevel;
+import akkord.protocol.grpc.v1.MqttRetainedMessage;
+import akkord.protocol.grpc.v1.MqttShardEntry;
+import akkord.protocol.grpc.v1.MqttShardPage;
+import akkord.protocol.services.common.RecordProtos;
+import akkord.protocol.services.fanout.core.FilterSyntax;
+import akkord.protocol.services.fanout.core.FilterTrie;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's copy of the retained messages. Topics are sorted level by level, so a search skips the subtrees that cannot match, as in
- * a trie, and a subscriber can continue after the last topic that it got. Any thread.
+ * The retained messages of one shard. Topics are sorted level by level, so a search skips the subtrees that cannot match, as in a trie,
+ * and a subscriber can continue after the last topic that it got. Not thread-safe, except for {@link #bytes}.
  */
 public final class RetainedMessages {
 
     /** Replaces '/' in the keys. It sorts before every character of a topic, so a topic's subtree follows it directly. */
     private static final char SEPARATOR = '\0';
-
     /** Appended to a key, sorts after the key's whole subtree and before everything else that follows. */
     private static final char AFTER_SUBTREE = '\1';
 
-    /** One level below a prefix. @param message null if only deeper topics have one */
-    public record Level(String name, @Nullable Message message, boolean hasChildren) {}
+    /** A subscriber holds a page of every shard, so they are small, and leave out larger messages. */
+    private static final int PAGE_BYTES = 2 << 10;
 
-    private final NavigableMap<String, RetainedMessage> byKey = new ConcurrentSkipListMap<>();
+    private static final int PAGE_KEYS_MAX = 500;
+    private static final int LEVELS_PAGE_BYTES = 32 << 10;
+    private static final int LISTED_PAYLOAD_BYTES_MAX = 256;
+    /** Only the clients that have published most recently are counted. One that fills the store is among them. */
+    private static final int PUBLISHERS_MAX = 512;
+
+    private static final int TIME_DIGITS = 16;
+
+    private static final SortedTable.Codec<RetainedMessage> CODEC = new SortedTable.Codec<>() {
+        @Override
+        public ByteString encode(RetainedMessage retained) {
+            return MqttRetainedMessage.newBuilder()
+                    .setRecord(RecordProtos.proto(
+                            retained.record().with(null, retained.message().payload())))
+                    .setSentAt(retained.sentAt())
+                    .build()
+                    .toByteString();
+        }
+
+        @Override
+        public RetainedMessage decode(String key, ByteString bytes) {
+            return message(Pages.entry(key, bytes));
+        }
+
+        @Override
+        public long weight(RetainedMessage retained) {
+            return RetainedMessages.weight(retained.message());
+        }
+    };
+
+    /** Some filters, prepared for the searches of several shards. A single one skips topics; several share one pass over all. */
+    public static final class Matcher {
+        private final FilterTrie<String> trie = new FilterTrie<>(FilterSyntax.MQTT);
+        private final @Nullable List<String> levels;
+
+        public Matcher(List<String> filters) {
+            levels = filters.size() == 1 ? TopicFilters.levels(filters.get(0)) : null;
+            filters.forEach(filter -> trie.add(filter, filter));
+        }
+
+        private @Nullable String skip(String key) {
+            if (levels != null) return RetainedMessages.skip(levels, key);
+            return trie.matchesAny(topic(key)) ? null : key + SEPARATOR;
+        }
+    }
+
+    private final SortedTable<RetainedMessage> byKey;
+    /** The time of expiry in hexadecimal digits, followed by the topic. */
+    private final SortedTable<Boolean> byExpiry;
+
+    private final Map<String, Long> bytesByPublisher = new LinkedHashMap<>(16, 0.75f, true);
     private final AtomicLong bytes = new AtomicLong();
-    private final AtomicInteger count = new AtomicInteger();
-    private final Map<String, Long> bytesByPublisher = new ConcurrentHashMap<>();
+    private long count;
 
-    /** An estimate of the heap that a retained message takes. */
+    public RetainedMessages(SortedTable.Factory tables) {
+        byKey = tables.create(CODEC);
+        byExpiry = tables.create(SortedTable.KEYS_ONLY);
+    }
+
+    /** The size with which a retained message counts against the limit. */
     public static long weight(Message message) {
         return message.payload().isEmpty()
                 ? 0
@@ -41,86 +102,141 @@ public final class RetainedMessages {
                         + message.publisher().length();
     }
 
+    /** The key of a topic in pages, which sorts in the order of a search. */
+    public static String key(String topic) {
+        return topic.replace('/', SEPARATOR);
+    }
+
+    public static String topic(String key) {
+        return key.replace(SEPARATOR, '/');
+    }
+
+    /** Decodes an entry of {@link #search} or {@link #read}. */
+    public static RetainedMessage message(MqttShardEntry entry) {
+        MqttRetainedMessage stored = Pages.value(entry, MqttRetainedMessage.parser());
+        LogRecord record = RecordProtos.record(stored.getRecord());
+        return new RetainedMessage(
+                MessageRecords.message(topic(entry.getKey()), record.valueOrEmpty(), record.headers()),
+                stored.getSentAt(),
+                Origin.of(record),
+                Generation.of(record));
+    }
+
     /** A message with an empty payload removes the topic's retained message. */
     public void set(RetainedMessage next) {
-        Message message = next.message();
-        String key = key(message.topic());
-        boolean removes = message.payload().isEmpty();
-        account(removes ? byKey.remove(key) : byKey.put(key, next), -1);
-        if (!removes) account(next, 1);
+        String topic = next.message().topic();
+        if (next.message().payload().isEmpty()) {
+            remove(topic);
+            return;
+        }
+        account(get(topic), -1);
+        byKey.put(key(topic), next);
+        account(next, 1);
+    }
+
+    void remove(String topic) {
+        account(get(topic), -1);
+        byKey.remove(key(topic));
     }
 
     public @Nullable RetainedMessage get(String topic) {
         return byKey.get(key(topic));
     }
 
-    /** The message of the topic that follows {@code after}; of the first topic if that is empty. */
-    public @Nullable RetainedMessage after(String after) {
-        Map.Entry<String, RetainedMessage> entry = byKey.higherEntry(key(after));
-        return entry == null ? null : entry.getValue();
+    /** The topic that follows {@code after}; the first topic if that is empty. */
+    public @Nullable String topicAfter(String after) {
+        String key = byKey.higherKey(key(after));
+        return key == null ? null : topic(key);
     }
 
-    /**
-     * One step of a search: the next message after the topic {@code after} that may match the filter. It skips topics that cannot match,
-     * and the caller checks the result. Null if no later topic matches.
-     */
-    public @Nullable RetainedMessage nextCandidate(String filter, String after) {
-        Map.Entry<String, RetainedMessage> entry = byKey.higherEntry(key(after));
-        String seek = entry == null ? null : skip(TopicFilters.levels(filter), entry.getKey());
-        if (seek != null) entry = seek.isEmpty() ? null : byKey.ceilingEntry(seek);
-        return entry == null ? null : entry.getValue();
+    /** Returns a page with the topic's message, whatever its size. */
+    public MqttShardPage read(String topic) {
+        MqttShardPage.Builder page = MqttShardPage.newBuilder();
+        RetainedMessage retained = get(topic);
+        if (retained != null) page.addEntries(Pages.entry(key(topic), CODEC.encode(retained)));
+        return page.build();
     }
 
-    /** Compares topics in the order of a search. */
-    public static int compare(String topic, String other) {
-        return key(topic).compareTo(key(other));
+    /** Returns the next matching messages. The work is bounded, so the page may be empty although the search goes on. */
+    public MqttShardPage search(Matcher matcher, String afterKey) {
+        MqttShardPage.Builder page = MqttShardPage.newBuilder();
+        long pageBytes = 0;
+        String key = byKey.higherKey(afterKey);
+        for (int keys = 1; key != null; keys++) {
+            String seek = matcher.skip(key);
+            if (seek == null) {
+                long weight = byKey.weight(key);
+                MqttShardEntry entry = weight > PAGE_BYTES
+                        ? MqttShardEntry.newBuilder()
+                                .setKey(key)
+                                .setOmittedBytes(weight)
+                                .build()
+                        : read(topic(key)).getEntries(0);
+                pageBytes += entry.getSerializedSize() + entry.getOmittedBytes();
+                page.addEntries(entry);
+            } else if (seek.isEmpty()) break;
+            if (keys == PAGE_KEYS_MAX || pageBytes >= PAGE_BYTES)
+                return page.setScannedTo(key).build();
+            key = seek == null ? byKey.higherKey(key) : byKey.ceilingKey(seek);
+        }
+        return page.build();
     }
 
-    /** @param prefix empty, or a topic followed by '/' */
-    public List<Level> levels(String prefix, @Nullable String after, int most) {
+    /** Returns a page of {@link MqttRetainedLevel}. @param prefix empty, or a topic followed by '/' */
+    public MqttShardPage levels(String prefix, @Nullable String after) {
         String start = key(prefix);
-        List<Level> levels = new ArrayList<>();
+        MqttShardPage.Builder page = MqttShardPage.newBuilder();
+        long pageBytes = 0;
         String key = byKey.ceilingKey(after == null ? start : start + after + AFTER_SUBTREE);
-        while (key != null && key.startsWith(start) && levels.size() < most) {
+        while (key != null && key.startsWith(start)) {
             String own = key.substring(0, levelEnd(key, start.length()));
             String child = byKey.higherKey(own);
+            MqttRetainedLevel.Builder level = MqttRetainedLevel.newBuilder()
+                    .setLevel(own.substring(start.length()))
+                    .setHasChildren(child != null && child.startsWith(own + SEPARATOR));
             RetainedMessage retained = byKey.get(own);
-            levels.add(new Level(
-                    own.substring(start.length()),
-                    retained == null ? null : retained.message(),
-                    child != null && child.startsWith(own + SEPARATOR)));
+            if (retained != null) {
+                ByteString payload = retained.message().payload();
+                level.setSize(payload.size())
+                        .setQos(retained.message().qos())
+                        .setPayload(payload.substring(0, Math.min(payload.size(), LISTED_PAYLOAD_BYTES_MAX)));
+            }
+            page.addEntries(Pages.entry(level.getLevel(), level.build().toByteString()));
+            pageBytes += own.length() + level.getSize();
+            if (page.getEntriesCount() == PAGE_KEYS_MAX || pageBytes >= LEVELS_PAGE_BYTES)
+                return page.setScannedTo(level.getLevel()).build();
             key = byKey.ceilingKey(own + AFTER_SUBTREE);
         }
-        return levels;
+        return page.build();
     }
 
-    /** Returns the topics of the removed messages. */
+    /** Removes a bounded number of expired messages, and returns their topics. */
     List<String> removeExpired(long nowMillis) {
         List<String> topics = new ArrayList<>();
-        byKey.forEach((key, retained) -> {
-            if (!retained.message().hasExpired(nowMillis) || !byKey.remove(key, retained)) return;
-            account(retained, -1);
-            topics.add(retained.message().topic());
-        });
+        while (topics.size() < PAGE_KEYS_MAX) {
+            String first = byExpiry.ceilingKey("");
+            if (first == null || HexFormat.fromHexDigitsToLong(first, 0, TIME_DIGITS) > nowMillis) break;
+            topics.add(first.substring(TIME_DIGITS));
+            remove(first.substring(TIME_DIGITS));
+        }
         return topics;
     }
 
-    public void clear() {
-        byKey.keySet().forEach(key -> account(byKey.remove(key), -1));
-    }
-
-    /** An estimate of the heap. */
+    /** The sum of {@link #weight}. */
     public long bytes() {
         return bytes.get();
     }
 
-    /** The part of {@link #bytes} that one client id has published. */
-    public long bytesOf(String publisher) {
-        return bytesByPublisher.getOrDefault(publisher, 0L);
+    public long bytesOfTopic(String topic) {
+        return byKey.weight(key(topic));
     }
 
-    public int count() {
-        return count.get();
+    public long bytesOfPublisher(String clientId) {
+        return bytesByPublisher.getOrDefault(clientId, 0L);
+    }
+
+    public long count() {
+        return count;
     }
 
     /** Null if the key matches. Otherwise the lowest later key that may match, or the empty string if none can. */
@@ -146,16 +262,18 @@ public final class RetainedMessages {
         return end < 0 ? key.length() : end;
     }
 
-    private static String key(String topic) {
-        return topic.replace('/', SEPARATOR);
-    }
-
     private void account(@Nullable RetainedMessage retained, int sign) {
         if (retained == null) return;
         Message message = retained.message();
         long change = sign * weight(message);
         bytes.addAndGet(change);
-        bytesByPublisher.merge(message.publisher(), change, (held, more) -> held + more == 0 ? null : held + more);
-        count.addAndGet(sign);
+        count += sign;
+        bytesByPublisher.put(message.publisher(), Math.max(0, bytesOfPublisher(message.publisher()) + change));
+        if (bytesByPublisher.size() > PUBLISHERS_MAX)
+            bytesByPublisher.remove(bytesByPublisher.keySet().iterator().next());
+        if (message.properties().expiresAtMillis() == 0) return;
+        String expiry = HexFormat.of().toHexDigits(message.properties().expiresAtMillis()) + message.topic();
+        if (sign > 0) byExpiry.put(expiry, true);
+        else byExpiry.remove(expiry);
     }
 }

@@ -6,16 +6,20 @@ import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides each topic's retained message: the last one in the log that subscribers read, unless a later connection of the same client
  * has written before it. The topic of retained messages only saves the result, so that a node can start from there. Below feature
- * level 5 that topic decides instead, because older nodes write to it. Any thread.
+ * level 5 that topic decides instead, because older nodes write to it. Not thread-safe.
  */
 public final class RetainedTable {
 
@@ -23,7 +27,7 @@ public final class RetainedTable {
     private static final int REMOVALS_MAX = 10_000;
 
     private final RetainedMessages messages;
-    private final RetainedLimit limit;
+    private final BiPredicate<Message, Long> hasRoom;
 
     /** The topics whose saved record is outdated, each with the origin of its last change if that is known. */
     private final Map<String, @Nullable Origin> unsaved = new LinkedHashMap<>();
@@ -34,25 +38,26 @@ public final class RetainedTable {
     private boolean isLoaded;
     private boolean followsLog;
 
-    public RetainedTable(RetainedMessages messages, RetainedLimit limit) {
+    /** @param hasRoom see {@link RetainedLimit#keeps} */
+    public RetainedTable(RetainedMessages messages, BiPredicate<Message, Long> hasRoom) {
         this.messages = messages;
-        this.limit = limit;
+        this.hasRoom = hasRoom;
     }
 
     /** The messages that were saved before this call are kept whatever the limit. */
-    public synchronized void loaded() {
+    public void loaded() {
         isLoaded = true;
     }
 
     /** From now on only {@link #readLogged} changes a message. */
-    public synchronized void followLog() {
+    public void followLog() {
         isLoaded = true;
         followsLog = true;
         removals.clear();
     }
 
     /** A record of the topic of retained messages. A node that was frozen may have saved an old value late, which is saved anew. */
-    public synchronized void readSaved(LogRecord record, long nowMillis) {
+    public void readSaved(LogRecord record, long nowMillis) {
         Origin origin = Origin.of(record);
         RetainedMessage saved =
                 new RetainedMessage(copy(record), MessageRecords.sentAt(record), origin, Generation.of(record));
@@ -73,7 +78,7 @@ public final class RetainedTable {
     }
 
     /** A record of a routed topic that has the retain flag. After a start, records come again that are saved already. */
-    public synchronized void readLogged(TopicIdPartition partition, LogRecord record, long nowMillis) {
+    public void readLogged(TopicIdPartition partition, LogRecord record, long nowMillis) {
         Origin origin = new Origin(partition, record.offset());
         RetainedMessage logged =
                 new RetainedMessage(copy(record), MessageRecords.UNDATED, origin, Generation.of(record));
@@ -85,52 +90,55 @@ public final class RetainedTable {
         unsaved.put(logged.message().topic(), origin);
     }
 
-    public synchronized void removeExpired(long nowMillis) {
+    public void removeExpired(long nowMillis) {
         for (String topic : messages.removeExpired(nowMillis)) if (followsLog) unsaved.putIfAbsent(topic, null);
     }
 
-    public synchronized void clear() {
-        messages.clear();
-        unsaved.clear();
-        removals.clear();
+    /** Takes over messages of the common shard as unsaved ones, and returns their topics. Call it before {@link #readSaved}. */
+    public List<String> adopt(RetainedMessages common, Predicate<String> isOwn) {
+        List<String> topics = Stream.iterate(common.topicAfter(""), Objects::nonNull, common::topicAfter)
+                .filter(isOwn)
+                .toList();
+        for (String topic : topics) {
+            messages.set(new RetainedMessage(
+                    Objects.requireNonNull(common.get(topic)).message(), MessageRecords.UNDATED));
+            unsaved.put(topic, null);
+        }
+        return topics;
     }
 
-    public synchronized int unsavedCount() {
+    public int unsavedCount() {
         return unsaved.size();
     }
 
-    /** The record that saves the topic that has waited longest; null if none waits. If its write fails, call {@link #notSaved}. */
-    public synchronized @Nullable LogRecord takeUnsaved() {
-        if (unsaved.isEmpty()) return null;
-        String topic = unsaved.keySet().iterator().next();
-        Origin origin = unsaved.remove(topic);
-        RetainedMessage current = messages.get(topic);
-        LogRecord record = new LogRecord(ByteString.copyFromUtf8(topic), null, List.of());
-        if (current != null) {
-            origin = current.origin();
-            record = MessageRecords.record(current.message());
-            if (current.generation() != null) record = current.generation().addTo(record);
+    /** Returns the records that save the topics that have waited longest. If their write fails, call {@link #notSaved}. */
+    public List<LogRecord> takeUnsaved(int most, long bytesMax) {
+        List<LogRecord> records = new ArrayList<>();
+        for (long bytes = 0; !unsaved.isEmpty() && records.size() < most && bytes < bytesMax; ) {
+            String topic = unsaved.keySet().iterator().next();
+            Origin origin = unsaved.remove(topic);
+            RetainedMessage current = messages.get(topic);
+            LogRecord removal = new LogRecord(ByteString.copyFromUtf8(topic), null, List.of());
+            LogRecord record = current != null ? current.record() : origin == null ? removal : origin.addTo(removal);
+            bytes += record.storedBytes();
+            records.add(record);
         }
-        return origin == null ? record : origin.addTo(record);
+        return records;
     }
 
-    public synchronized void notSaved(LogRecord record) {
-        unsaved.putIfAbsent(record.keyText(), null);
-    }
-
-    /** Another node has saved all changes below the position. */
-    public synchronized void savedBelow(Map<TopicIdPartition, Long> position) {
-        unsaved.values().removeIf(origin -> origin == null || origin.isBelow(position));
+    /** Returns the new {@link #unsavedCount}. */
+    public int notSaved(List<LogRecord> records) {
+        for (LogRecord record : records) unsaved.putIfAbsent(record.keyText(), Origin.of(record));
+        return unsaved.size();
     }
 
     /** False if the topic is left without a message instead. No limit has counted expired messages, so they are never held. */
     private boolean set(RetainedMessage next, long nowMillis) {
         Message message = next.message();
-        boolean isKept = !message.hasExpired(nowMillis) && (!isLoaded || limit.arrived(message));
-        messages.set(
-                isKept
-                        ? next
-                        : new RetainedMessage(MessageRecords.message(message.topic(), ByteString.EMPTY, List.of()), 0));
+        boolean isKept = !message.hasExpired(nowMillis)
+                && (!isLoaded || hasRoom.test(message, messages.bytesOfTopic(message.topic())));
+        if (isKept) messages.set(next);
+        else messages.remove(message.topic());
         return isKept;
     }
 

@@ -3,7 +3,7 @@ package akkord.protocol.door.mqtt.state;
 import akkord.protocol.door.mqtt.packet.ClientPacket;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +18,16 @@ public final class SessionLimit {
     /** About twenty subscriptions, as the session counts them. */
     private static final long SMALL_SUBSCRIPTIONS_BYTES = 16 << 10;
 
-    private final Supplier<SessionTable> table;
-    private final long bytesMax;
+    private final Usage usage;
+    private final LongSupplier heapBytesLeft;
 
     /** The large wills that were admitted and are not in the table yet. */
     private long reservedBytes;
 
-    public SessionLimit(Supplier<SessionTable> table, long bytesMax) {
-        this.table = table;
-        this.bytesMax = bytesMax;
+    /** @param heapBytesLeft for the sessions of this node's connections, whose wills are in the heap */
+    public SessionLimit(Usage usage, LongSupplier heapBytesLeft) {
+        this.usage = usage;
+        this.heapBytesLeft = heapBytesLeft;
     }
 
     /** The bytes that {@link #reserve} counts for a will. */
@@ -36,14 +37,17 @@ public final class SessionLimit {
     }
 
     /** Null if the connection is admitted. Its {@link #largeWillBytes} then count until {@link #release}. */
-    public synchronized @Nullable Reason reserve(ClientPacket.Connect connect, String clientId) {
-        SessionTable sessions = table.get();
+    public synchronized @Nullable Reason reserve(ClientPacket.Connect connect, @Nullable Owner current) {
+
         long willBytes = largeWillBytes(connect);
-        if (sessions.bytes() + reservedBytes + willBytes < bytesMax) {
+        if (willBytes > 0 && reservedBytes + willBytes > heapBytesLeft.getAsLong())
+            return new Reason(
+                    ReasonCode.QUOTA_EXCEEDED, "this node has no memory for further wills above 1 KiB (akkord.memory)");
+        if (usage.sessionBytes() + reservedBytes + willBytes < usage.sessionBytesMax()) {
             reservedBytes += willBytes;
             return null;
         }
-        Owner current = sessions.get(clientId).current();
+
         boolean isPersistent = connect.sessionExpirySeconds() > 0;
         boolean isKnown = current != null && (!isPersistent || current.isPersistent());
         return willBytes == 0 && (isKnown || (!isPersistent && hasReserve(false))) ? null : full();
@@ -55,21 +59,22 @@ public final class SessionLimit {
 
     /** Why a session may not get a further subscription. */
     public @Nullable Reason refusalToGrow(boolean isPersistent, long subscriptionsBytes) {
-        boolean fits = table.get().bytes() < bytesMax
+        boolean fits = usage.sessionBytes() < usage.sessionBytesMax()
                 || (subscriptionsBytes <= SMALL_SUBSCRIPTIONS_BYTES && hasReserve(isPersistent));
         return fits ? null : full();
     }
 
     private boolean hasReserve(boolean isPersistent) {
-        SessionTable sessions = table.get();
+
         return isPersistent
-                ? sessions.persistentBytes() < bytesMax + bytesMax / 4
-                : sessions.bytes() - sessions.persistentBytes() < bytesMax / 2;
+                ? usage.persistentSessionBytes() < usage.sessionBytesMax() + usage.sessionBytesMax() / 4
+                : usage.sessionBytes() - usage.persistentSessionBytes() < usage.sessionBytesMax() / 2;
     }
 
     private Reason full() {
         return new Reason(
                 ReasonCode.QUOTA_EXCEEDED,
-                "the sessions have reached their limit of " + bytesMax + " bytes (akkord.mqtt.sessions-size-max)");
+                "the sessions have reached their limit of " + usage.sessionBytesMax()
+                        + " bytes (akkord.mqtt.sessions-size-max)");
     }
 }

@@ -1,84 +1,91 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.ClientPacket;
+import akkord.protocol.grpc.v1.MqttListedSession;
 import akkord.protocol.grpc.v1.MqttNode;
-import akkord.protocol.grpc.v1.MqttPresence;
-import akkord.protocol.grpc.v1.MqttPresence.Phase;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import akkord.protocol.grpc.v1.MqttSession;
+import akkord.protocol.grpc.v1.MqttShardEntry;
+import akkord.protocol.grpc.v1.MqttShardPage;
+import akkord.protocol.grpc.v1.MqttShardTotals;
+import akkord.protocol.grpc.v1.MqttStart;
+import akkord.protocol.grpc.v1.MqttStoredSubscription;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's copy of the cluster's sessions, built from the state topic. The order of the topic decides who owns a client id: the
- * connection with the newest claim. Each connection writes under its own keys, so compaction cannot change the result.
- *
- * <p>One thread applies the records; any thread may read.
+ * The sessions of one shard, with their totals and an index of those that the {@link Reaper} must look at. No operation reads them all.
+ * Not thread-safe, except for the counts of bytes.
  */
 public final class SessionTable {
 
-    /** An estimate of the objects of one owner. */
-    private static final int OWNER_BYTES = 500;
+    private static final int PAGE_BYTES = 32 << 10;
+    private static final int PAGE_KEYS_MAX = 128;
+    private static final int LISTED_SUBSCRIPTIONS_MAX = 100;
 
-    private static final int COMMON_VALUES_MAX = 256;
+    /** An index key is one of these letters, two numbers of 16 hexadecimal digits or one, and the client id. */
+    private static final String BY_NODE = "n";
 
-    private final NavigableMap<String, Owners> byClientId = new ConcurrentSkipListMap<>();
+    private static final String BY_TIME = "t";
+    private static final int DIGITS = 16;
 
-    /** Equal values in many presences are held once. The least recently used are forgotten, since addresses and users may all differ. */
-    private final Map<Object, Object> common = new LinkedHashMap<>(16, 0.75f, true);
-
-    private volatile long bytes;
-    private volatile long persistentBytes;
-    private long nextOffset;
-
-    /** Compaction has hidden no claim from this offset on whose connection may still write. */
-    private long completeFrom;
-
-    private boolean isLoaded;
-
-    private final long expirySecondsMax;
-
-    public SessionTable() {
-        this(ClientPacket.FOREVER_SECONDS);
+    private static final class Members {
+        final Map<TopicIdPartition, Long> start = new HashMap<>();
+        int count;
     }
 
-    /** @param expirySecondsMax also applies to sessions that were stored with a longer expiry */
-    public SessionTable(long expirySecondsMax) {
-        this.expirySecondsMax = expirySecondsMax;
+    private final SessionRecords records;
+    private final SortedTable<Owners> byClientId;
+    private final SortedTable<Boolean> index;
+    private final Map<String, Members> shared = new HashMap<>();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong persistentBytes = new AtomicLong();
+    private long sessions;
+    private long connected;
+    private long subscriptions;
+
+    /** A table in the heap. */
+    public SessionTable(int shard) {
+        this(new SessionRecords(shard, ClientPacket.FOREVER_SECONDS), HeapTable::new);
     }
 
-    /** Call for every record of the topic, of any kind, before {@link #apply}. */
+    public SessionTable(SessionRecords records, SortedTable.Factory tables) {
+        this.records = records;
+        byClientId = tables.create(OwnersCodec.INSTANCE);
+        index = tables.create(SortedTable.KEYS_ONLY);
+    }
+
+    /** See {@link SessionRecords#reached}. */
     public void reached(long offset) {
-        if (offset != nextOffset) completeFrom = offset;
-        nextOffset = offset + 1;
+        records.reached(offset);
     }
 
-    /** All records that existed when the node began to read have been applied. Only a node that falls far behind finds later gaps. */
+    /** See {@link SessionRecords#loaded}. */
     public void loaded() {
-        if (!isLoaded) completeFrom = 0;
-        isLoaded = true;
+        records.loaded();
     }
 
     /** Applies a presence or a checkpoint, and returns the client id's owners after it. */
-    public Owners apply(long offset, StateChange change) throws InvalidProtocolBufferException {
-        long token = change.key().token();
+    public Owners apply(long offset, StateChange change) {
         Owners before = get(change.key().name());
-        Owner old = before.of(token);
-        MqttPresence presence = old == null ? Owner.NO_PRESENCE : old.presence();
-        Checkpoint checkpoint = old == null ? null : old.checkpoint();
-        ByteString value = change.value();
-        if (change.key().kind() != StateKey.Kind.PRESENCE) checkpoint = Checkpoint.after(checkpoint, change);
-        else presence = value == null ? Owner.NO_PRESENCE : accepted(before, old, parse(value), offset);
-        Owner next = new Owner(token, presence, checkpoint);
-        // An ignored presence stays as an owner without one, so that the reaper deletes its record again.
-        boolean isGone = value == null && !next.hasPresence() && checkpoint == null;
-        return replace(before, old, isGone ? null : next);
+        Owners after = records.apply(before, offset, change);
+        if (after.all().isEmpty()) byClientId.remove(after.clientId());
+        else byClientId.put(after.clientId(), after);
+        String oldKey = indexKey(before);
+        String newKey = indexKey(after);
+        if (oldKey != null && !oldKey.equals(newKey)) index.remove(oldKey);
+        if (newKey != null && !newKey.equals(oldKey)) index.put(newKey, true);
+        count(after, 1);
+        count(before, -1);
+        return after;
     }
 
     public Owners get(String clientId) {
@@ -86,75 +93,141 @@ public final class SessionTable {
         return owners == null ? new Owners(clientId, List.of()) : owners;
     }
 
-    /** By client id. */
-    public Collection<Owners> from(String clientId) {
-        return byClientId.tailMap(clientId, true).values();
+    /** Reads the sessions one by one, by client id. */
+    public Iterable<Owners> from(String clientId) {
+        return () -> Stream.iterate(byClientId.ceilingKey(clientId), Objects::nonNull, byClientId::higherKey)
+                .map(this::get)
+                .iterator();
     }
 
-    /** An estimate of the table's heap. */
+    /** Returns up to {@code most} client ids for which the reaper has a task because time has passed or a node has died. */
+    public List<String> due(Reaper reaper, long nowMillis, int most) {
+        List<String> due = new ArrayList<>();
+        String key = index.ceilingKey("");
+        while (key != null && due.size() < most) {
+            boolean isOnline = key.startsWith(BY_NODE);
+            String prefix = key.substring(0, 1 + (isOnline ? 2 : 1) * DIGITS);
+            if (!isOnline && number(key, 0) > nowMillis) break;
+            if (isOnline && reaper.nodes().isAlive(node(key))) {
+                key = index.ceilingKey(afterAll(prefix));
+                continue;
+            }
+            String clientId = key.substring(prefix.length());
+            if (reaper.review(get(clientId), nowMillis) != null) due.add(clientId);
+            key = index.higherKey(key);
+        }
+        return due;
+    }
+
+    /** Returns a page of {@link MqttListedSession}. */
+    public MqttShardPage list(String prefix, String after, long nowMillis) {
+        MqttShardPage.Builder page = MqttShardPage.newBuilder();
+        long pageBytes = 0;
+        int keys = 0;
+        for (Owners owners : from(after.compareTo(prefix) < 0 ? prefix : after + '\0')) {
+            if (!owners.clientId().startsWith(prefix)) break;
+            Owner owner = owners.current();
+            if (owner != null && !owner.hasExpired(nowMillis)) {
+                MqttShardEntry entry =
+                        Pages.entry(owners.clientId(), listed(owner).toByteString());
+                pageBytes += entry.getSerializedSize();
+                page.addEntries(entry);
+            }
+            if (++keys == PAGE_KEYS_MAX || pageBytes >= PAGE_BYTES)
+                return page.setScannedTo(owners.clientId()).build();
+        }
+        return page.build();
+    }
+
+    public MqttShardTotals.Builder totals() {
+        MqttShardTotals.Builder totals = MqttShardTotals.newBuilder()
+                .setSessions(sessions)
+                .setConnected(connected)
+                .setSubscriptions(subscriptions)
+                .setSessionBytes(bytes())
+                .setPersistentSessionBytes(persistentBytes());
+        shared.forEach((filter, members) -> totals.putShared(
+                filter,
+                MqttStart.newBuilder()
+                        .addAllOffsets(Offsets.stored(members.start))
+                        .build()));
+        return totals;
+    }
+
+    /** The sum of {@link Owners#weight}. */
     public long bytes() {
-        return bytes;
+        return bytes.get();
     }
 
     /** The part of {@link #bytes} that belongs to sessions that outlive their connections. */
     public long persistentBytes() {
-        return persistentBytes;
+        return persistentBytes.get();
     }
 
-    private MqttPresence parse(ByteString value) throws InvalidProtocolBufferException {
-        MqttPresence parsed = MqttPresence.parseFrom(value);
-        MqttPresence.Builder shared = parsed.toBuilder()
-                .setPrincipal(common(String.class, parsed.getPrincipal()))
-                .setAddress(common(String.class, parsed.getAddress()));
-        if (Integer.toUnsignedLong(parsed.getSessionExpirySeconds()) > expirySecondsMax)
-            shared.setSessionExpirySeconds((int) expirySecondsMax);
-        if (parsed.hasNode()) shared.setNode(common(MqttNode.class, parsed.getNode()));
-        return shared.build();
-    }
-
-    private <T> T common(Class<T> type, T value) {
-        Object known = common.computeIfAbsent(value, first -> first);
-        if (common.size() > COMMON_VALUES_MAX)
-            common.remove(common.keySet().iterator().next());
-        return type.cast(known);
-    }
-
-    private MqttPresence accepted(Owners owners, @Nullable Owner old, MqttPresence written, long offset) {
-        if (written.getPhase() == Phase.PHASE_CLAIMED) {
-            // In a topic that was restored from a backup, an offset may be below the stored generations.
-            long generation = offset;
-            for (Owner other : owners.all()) generation = Math.max(generation, other.generation() + 1);
-            return written.toBuilder().setGeneration(generation).build();
+    private void count(Owners owners, int sign) {
+        bytes.addAndGet(sign * owners.weight());
+        Owner current = owners.current();
+        if (current == null) return;
+        if (current.isPersistent()) persistentBytes.addAndGet(sign * owners.weight());
+        if (current.isPersistent() || current.isOnline()) sessions += sign;
+        if (current.isOnline()) connected += sign;
+        Checkpoint checkpoint = current.checkpoint();
+        if (checkpoint == null) return;
+        subscriptions += (long) sign * checkpoint.subscriptions();
+        for (MqttStoredSubscription each : checkpoint.shared()) {
+            Members members = shared.computeIfAbsent(each.getFilter(), first -> new Members());
+            Offsets.of(each.getStartList())
+                    .forEach((partition, offset) -> members.start.merge(partition, offset, Math::min));
+            members.count += sign;
+            if (members.count == 0) shared.remove(each.getFilter());
         }
-        boolean isUnknown = old == null || !old.hasPresence();
-        boolean wasDeleted = isUnknown && written.getGeneration() >= completeFrom;
-        return wasDeleted || written.getGeneration() < 0 ? Owner.NO_PRESENCE : written;
     }
 
-    private Owners replace(Owners before, @Nullable Owner old, @Nullable Owner next) {
-        List<Owner> all = new ArrayList<>(before.all());
-        if (old != null) all.removeIf(owner -> owner.token() == old.token());
-        if (next != null) all.add(next);
-        Owners after = new Owners(before.clientId(), List.copyOf(all));
-        if (all.isEmpty()) byClientId.remove(after.clientId());
-        else byClientId.put(after.clientId(), after);
-        long total = bytes + weight(before, next) - weight(before, old);
-        bytes = total;
-        long persistent = persistentBytes + persistentWeight(before, next) - persistentWeight(before, old);
-        persistentBytes = persistent;
-        return after;
+    /** Null if nothing will ever be due. A client id in the middle of a takeover is due at every sweep. */
+    private static @Nullable String indexKey(Owners owners) {
+        if (owners.all().isEmpty()) return null;
+        Owner current = owners.current();
+        if (current == null || owners.all().size() > 1) return BY_TIME + hex(0) + owners.clientId();
+        MqttNode node = current.presence().getNode();
+        if (current.isOnline()) return BY_NODE + hex(node.getId()) + hex(node.getEpoch()) + owners.clientId();
+        return current.dueMillis() == Long.MAX_VALUE ? null : BY_TIME + hex(current.dueMillis()) + owners.clientId();
     }
 
-    private static long persistentWeight(Owners owners, @Nullable Owner owner) {
-        return owner != null && owner.isPersistent() ? weight(owners, owner) : 0;
+    /** The lowest key above all that begin with the prefix. */
+    private static String afterAll(String prefix) {
+        int last = prefix.length() - 1;
+        return prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
     }
 
-    private static long weight(Owners owners, @Nullable Owner owner) {
-        if (owner == null) return 0;
+    private static MqttNode node(String key) {
+        return MqttNode.newBuilder()
+                .setId((int) number(key, 0))
+                .setEpoch(number(key, 1))
+                .build();
+    }
+
+    private static String hex(long number) {
+        return HexFormat.of().toHexDigits(number);
+    }
+
+    private static long number(String key, int position) {
+        return HexFormat.fromHexDigitsToLong(key, 1 + position * DIGITS, 1 + (position + 1) * DIGITS);
+    }
+
+    private static MqttListedSession listed(Owner owner) {
         Checkpoint checkpoint = owner.checkpoint();
-        return (long) OWNER_BYTES
-                + owners.clientId().length()
-                + owner.presence().getSerializedSize()
-                + (checkpoint == null ? 0 : checkpoint.size());
+        MqttSession session = checkpoint == null ? MqttSession.getDefaultInstance() : checkpoint.session();
+        MqttListedSession.Builder listed = MqttListedSession.newBuilder()
+                .setToken(owner.token())
+                .setPresence(owner.presence())
+                .setSubscriptionCount(session.getSubscriptionsCount())
+                .setInFlight(session.getInFlightCount());
+        session.getSubscriptionsList().stream()
+                .sorted(Comparator.comparing(MqttStoredSubscription::getFilter))
+                .limit(LISTED_SUBSCRIPTIONS_MAX)
+                .forEach(each -> listed.addSubscriptionsBuilder()
+                        .setFilter(each.getFilter())
+                        .setQos(each.getQos()));
+        return listed.build();
     }
 }

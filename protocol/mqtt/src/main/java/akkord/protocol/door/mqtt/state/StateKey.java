@@ -25,8 +25,15 @@ public record StateKey(Kind kind, String name, String qualifier) {
         NODE,
         SHARE,
         RETAINED,
-        CHANGES
+        CHANGES,
+        LAYOUT
     }
+
+    /** From this record on, no connection uses the common shard. */
+    public static final StateKey SEALED = new StateKey(Kind.LAYOUT, "sealed", "");
+
+    /** The sessions are in the spread shards. The value is the position at which their retained messages begin to follow the log. */
+    public static final StateKey SPREAD = new StateKey(Kind.LAYOUT, "spread", "");
 
     public static StateKey presence(String clientId, long token) {
         return new StateKey(Kind.PRESENCE, clientId, HexFormat.of().toHexDigits(token));
@@ -56,9 +63,9 @@ public record StateKey(Kind kind, String name, String qualifier) {
         return new StateKey(Kind.SHARE, sharedFilter, "");
     }
 
-    /** The position in the routed topics up to which the retained messages are saved. */
-    public static StateKey retainedPosition() {
-        return new StateKey(Kind.RETAINED, "", "");
+    /** The position in the routed topics up to which a shard's retained messages are saved. */
+    public static StateKey retainedPosition(int shard) {
+        return new StateKey(Kind.RETAINED, Integer.toString(shard), "");
     }
 
     /** Empty for a key of a kind that this version does not know. */
@@ -69,6 +76,10 @@ public record StateKey(Kind kind, String name, String qualifier) {
                 if (kind.name().equalsIgnoreCase(parts.get(0)))
                     return Optional.of(new StateKey(kind, parts.get(1), parts.get(2)));
         return Optional.empty();
+    }
+
+    public boolean isOfSession() {
+        return kind == Kind.PRESENCE || kind == Kind.SESSION || kind == Kind.CHANGES;
     }
 
     public String text() {

@@ -136,6 +136,10 @@ final class Client {
         if (isConnected) send(new ClientPacket.Publish(message("live/all", id + " says " + values++, 0, true), 0, 0));
     }
 
+    void retain(String topic, String payload) {
+        send(new ClientPacket.Publish(message(topic, payload, 0, true), 0, 0));
+    }
+
     /** Packet ids are reused as early as the specification allows. */
     void publish() {
         if (!isConnected || unacknowledged.size() == IN_FLIGHT_MAX) return;

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 
 /** One history: three nodes and three clients under random faults, then a calm, after which the promises are checked. */
@@ -152,10 +153,10 @@ final class Cluster {
      * up replacing that of a later one, except at QoS 2, where the later connection may have resent it.
      */
     private void checkCurrentValues() {
+        nodes.forEach(Node::readRetained);
         RetainedMessages retained = nodes.get(0).retained;
-        for (RetainedMessage each = retained.after("");
-                each != null;
-                each = retained.after(each.message().topic())) {
+        for (String topic = retained.topicAfter(""); topic != null; topic = retained.topicAfter(topic)) {
+            RetainedMessage each = Objects.requireNonNull(retained.get(topic));
             Message current = each.message();
             String payload = current.payload().toStringUtf8();
             for (Node node : nodes)
@@ -188,6 +189,28 @@ final class Cluster {
                         later.payload());
         }
         checkReturningSubscriber();
+        checkLateWrite();
+    }
+
+    /** A value is under way while its client moves to another node and publishes the next one. */
+    private void checkLateWrite() {
+        Client device = world.anyOf(clients);
+        Node slow = device.sockets.get(device.sockets.size() - 1).node;
+        slow.hasSlowWrites = true;
+        device.retain("live/gate", "open");
+        world.settle();
+        device.lose();
+        device.connect(nodes.get((nodes.indexOf(slow) + 1) % nodes.size()));
+        rest(2500);
+        device.retain("live/gate", "closed");
+        world.settle();
+        slow.hasSlowWrites = false;
+        rest(2500);
+        for (Client client : clients)
+            world.check(
+                    "closed".equals(client.lastValues.get("live/gate")),
+                    client.id,
+                    "ends with the value of an earlier connection");
     }
 
     /** A value of QoS 0 follows one of QoS 1 while a subscriber is away. */

@@ -18,15 +18,19 @@ import akkord.protocol.door.mqtt.session.StateLog;
 import akkord.protocol.door.mqtt.session.Subscribing;
 import akkord.protocol.door.mqtt.state.Checkpoint;
 import akkord.protocol.door.mqtt.state.Generation;
+import akkord.protocol.door.mqtt.state.HeapTable;
+import akkord.protocol.door.mqtt.state.Origin;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.door.mqtt.state.SessionCopy;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.MqttInFlight;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.MqttSession;
+import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.grpc.v1.MqttSlot;
 import akkord.protocol.services.fanout.core.Inbox;
 import akkord.protocol.services.fanout.core.Match;
@@ -65,6 +69,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
     private final Logs logs;
     private final String clientId;
     private final Session session;
+    private final SessionCopy copy;
     private final Consumer<ServerPacket> client;
     private final Runnable onClosed;
     private final World.Channel toServer;
@@ -78,6 +83,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
     private int unread;
     private boolean isBroken;
     private boolean isCut;
+    private boolean isClaimed;
     private boolean hasInputEnded;
 
     Connection(Node node, ClientPacket.Connect connect, Consumer<ServerPacket> client, Runnable onClosed) {
@@ -88,6 +94,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
         logs = node.cluster.logs;
         token = world.random.nextLong();
         clientId = connect.clientId();
+        copy = new SessionCopy(node.records);
         toServer = world.channel(() -> true);
         toClient = world.channel(() -> true);
         session = new Session(
@@ -99,6 +106,9 @@ final class Connection implements ClientLink, StateLog, Publishing {
                 this,
                 new Reads());
         toServer.add(() -> run(() -> {
+            Node holder = node.holder();
+            if (holder.stateOffset < node.stateOffset && world.fault != Fault.TAKES_OLD_SNAPSHOT) holder.readState();
+            copy.load(holder.table.get(clientId), holder.stateOffset);
             node.connections.put(token, this);
             session.start();
         }));
@@ -122,7 +132,14 @@ final class Connection implements ClientLink, StateLog, Publishing {
         toClient.clear();
     }
 
-    void onOwners(Owners owners) {
+    void onRecord(long offset, StateChange change) {
+        Owners owners = change.key().name().equals(clientId) ? copy.apply(offset, change) : null;
+        if (owners == null) return;
+        isClaimed |= owners.of(token) != null;
+        if (isClaimed) node.post(() -> onOwners(owners));
+    }
+
+    private void onOwners(Owners owners) {
         lastOwners = owners;
         Owner own = owners.of(token);
         boolean isBlind = world.fault == Fault.IGNORES_NEWER_CLAIMS && own != null && own.isOnline();
@@ -341,7 +358,8 @@ final class Connection implements ClientLink, StateLog, Publishing {
         @Override
         public void syncRetained(Runnable done) {
             run(() -> {
-                node.readRetained();
+                if (logs.isLevelFour) node.readRetained();
+                else node.readMessages();
                 run(done);
             });
         }
@@ -397,9 +415,28 @@ final class Connection implements ClientLink, StateLog, Publishing {
         }
 
         @Override
-        public RetainedMessages retained() {
-            if (world.fault != Fault.KNOWS_NO_NEWER_RETAINED) return node.retained;
-            RetainedMessages outdated = new RetainedMessages();
+        public void searchRetained(List<String> filters, String afterKey, Consumer<MqttShardPage> done) {
+            run(() -> {
+                MqttShardPage all = retained(node.holder()).search(new RetainedMessages.Matcher(filters), afterKey);
+                MqttShardPage page = all.getEntriesCount() < 3
+                        ? all
+                        : MqttShardPage.newBuilder()
+                                .addAllEntries(all.getEntriesList().subList(0, 2))
+                                .setScannedTo(all.getEntries(1).getKey())
+                                .build();
+                run(() -> done.accept(page));
+            });
+        }
+
+        @Override
+        public boolean mayBeLate(Origin origin) {
+            return world.fault != Fault.OVERLOOKS_LATE_RECORDS && node.late.mayBeLate(origin);
+        }
+
+        private RetainedMessages retained(Node holder) {
+            if (!logs.isLevelFour && world.fault != Fault.ASKS_HOLDER_THAT_IS_BEHIND) holder.readRetained();
+            if (world.fault != Fault.KNOWS_NO_NEWER_RETAINED) return holder.retained;
+            RetainedMessages outdated = new RetainedMessages(HeapTable::new);
             logs.retained.forEach(outdated::set);
             for (Message each : Lists.reverse(logs.all)) if (each.retain()) outdated.set(new RetainedMessage(each, -1));
             return outdated;

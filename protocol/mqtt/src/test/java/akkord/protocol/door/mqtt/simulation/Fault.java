@@ -29,6 +29,12 @@ enum Fault {
 
     /** A topic keeps its first retained message. */
     KNOWS_NO_NEWER_RETAINED,
+    /** The holder of retained messages answers before it has read as far as the subscriber's node. */
+    ASKS_HOLDER_THAT_IS_BEHIND,
+    /** The holder of a session answers before it has read as far as the connection's node. */
+    TAKES_OLD_SNAPSHOT,
+    /** A subscriber gets a retained record that follows the value of its client's later connection. */
+    OVERLOOKS_LATE_RECORDS,
 
     /** A checkpoint has the node's position instead of the session's. */
     STORES_HEADS,

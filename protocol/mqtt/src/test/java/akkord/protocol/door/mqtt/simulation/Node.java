@@ -2,26 +2,28 @@ package akkord.protocol.door.mqtt.simulation;
 
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.ClientPacket;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.door.mqtt.state.Generation;
+import akkord.protocol.door.mqtt.state.HeapTable;
+import akkord.protocol.door.mqtt.state.LateRecords;
 import akkord.protocol.door.mqtt.state.Nodes;
-import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
-import akkord.protocol.door.mqtt.state.RetainedLimit;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.door.mqtt.state.RetainedTable;
+import akkord.protocol.door.mqtt.state.SessionRecords;
 import akkord.protocol.door.mqtt.state.SessionTable;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.HeldBytes;
 import akkord.protocol.services.fanout.core.NameIndex;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,10 +40,11 @@ final class Node implements Nodes {
 
     final World world;
     final Cluster cluster;
-    final SessionTable table = new SessionTable();
-    final RetainedMessages retained = new RetainedMessages();
-    private final RetainedTable retainedTable =
-            new RetainedTable(retained, new RetainedLimit(retained, 1 << 30, () -> 1));
+    final SessionTable table;
+    final SessionRecords records;
+    final RetainedMessages retained = new RetainedMessages(HeapTable::new);
+    final LateRecords late = new LateRecords();
+    private final RetainedTable retainedTable = new RetainedTable(retained, (message, bytes) -> true);
     private final int[] appliedOffsets = new int[Logs.PARTITIONS.size()];
     final Map<Long, Connection> connections = new LinkedHashMap<>();
     final Dispatcher dispatcher;
@@ -78,7 +81,10 @@ final class Node implements Nodes {
         toState = world.channel(() -> !isFrozen);
         toMessages = world.channel(() -> !isFrozen && !hasSlowWrites);
         toRetained = world.channel(() -> !isFrozen);
-        reaper = new Reaper(this, connections::containsKey, CLAIM_TIMEOUT_MILLIS);
+        int shard = cluster.logs.isLevelFour ? Shards.COMMON : 1;
+        records = new SessionRecords(shard, ClientPacket.FOREVER_SECONDS);
+        table = new SessionTable(records, HeapTable::new);
+        reaper = new Reaper(shard, this, connections::containsKey, CLAIM_TIMEOUT_MILLIS);
         dispatcher = new Dispatcher(
                 FilterSyntax.MQTT,
                 (topic, record) -> record.keyText(),
@@ -87,6 +93,8 @@ final class Node implements Nodes {
         dispatcher.useIndex(new NameIndex(FilterSyntax.MQTT, 1 << 20));
         for (TopicIdPartition partition : Logs.PARTITIONS)
             dispatcher.addPartition("mqtt", partition, 0, log(partition).size());
+        // A real node does not know the generations from before its start; docs/limits.md has the consequence.
+        for (TopicIdPartition partition : Logs.PARTITIONS) late.read(partition, log(partition));
         readState();
         readRetained();
         table.loaded();
@@ -104,7 +112,7 @@ final class Node implements Nodes {
     }
 
     @Override
-    public boolean isDeputy() {
+    public boolean looksAfter(int shard) {
         return world.fault != Fault.HAS_NO_DEPUTY
                 && cluster.nodes.subList(0, self.getId()).stream().noneMatch(node -> isAlive(node.self));
     }
@@ -149,7 +157,7 @@ final class Node implements Nodes {
     }
 
     void sweep() {
-        post(() -> List.copyOf(table.from("")).forEach(owners -> review(owners.clientId())));
+        post(() -> table.due(reaper, world.nowMillis, Integer.MAX_VALUE).forEach(this::review));
     }
 
     void review(String clientId) {
@@ -165,7 +173,7 @@ final class Node implements Nodes {
                     () -> cluster.logs.append(will, new Generation(0, task.generation())),
                     outcome -> post(() -> {
                         if (outcome instanceof Outcome.Written) update(clientId, task.changes());
-                        else reviewing.remove(clientId);
+                        else retry(clientId);
                     }));
     }
 
@@ -190,10 +198,11 @@ final class Node implements Nodes {
     }
 
     void readMessages() {
-        if (!cluster.logs.isLevelFour) readRetained();
+
         for (TopicIdPartition partition : Logs.PARTITIONS) {
             List<LogRecord> log = log(partition);
             int head = Objects.requireNonNull(dispatcher.heads().get(partition)).intValue();
+            late.read(partition, log.subList(head, log.size()));
             dispatcher.append(partition, log.subList(head, log.size()), log.size());
         }
         dispatch();
@@ -222,22 +231,25 @@ final class Node implements Nodes {
                     readState();
                     reviewing.remove(clientId);
                     if (outcome instanceof Outcome.Written) review(clientId);
+                    else retry(clientId);
                 }));
     }
 
+    private void retry(String clientId) {
+        reviewing.remove(clientId);
+        world.after(1000, () -> post(() -> review(clientId)));
+    }
+
     private void apply(long offset, StateChange change) {
-        Set<Long> tokens = new HashSet<>();
-        for (Owner owner : table.get(change.key().name()).all()) tokens.add(owner.token());
         table.reached(offset);
-        Owners owners;
-        try {
-            owners = table.apply(offset, change);
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new AssertionError(impossible);
-        }
-        for (Owner owner : owners.all()) tokens.add(owner.token());
-        for (Connection connection : connections.values())
-            if (tokens.contains(connection.token)) post(() -> connection.onOwners(owners));
+        Owners owners = table.apply(offset, change);
+        for (Connection connection : connections.values()) connection.onRecord(offset, change);
         post(() -> review(owners.clientId()));
+    }
+
+    /** Any node that is not dead may be the one that answers a query. At feature level 4 each node asks itself. */
+    Node holder() {
+        Node other = world.anyOf(cluster.nodes);
+        return other.isDead || cluster.logs.isLevelFour ? this : other;
     }
 }

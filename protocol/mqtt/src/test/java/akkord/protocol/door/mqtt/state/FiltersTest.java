@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
+import akkord.protocol.grpc.v1.MqttRetainedLevel;
 import akkord.protocol.grpc.v1.MqttRule;
+import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.grpc.v1.MqttStoredRoute;
 import akkord.protocol.security.Caller;
 import akkord.protocol.services.fanout.core.FilterSyntax;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares every way of matching with a regular expression, over all short names and filters. */
@@ -27,16 +30,17 @@ class FiltersTest {
 
     @Test
     void theTrieTheRulesAndTheRetainedMessagesMatchAlike() {
-        RetainedMessages retained = new RetainedMessages();
+        RetainedMessages retained = new RetainedMessages(HeapTable::new);
         NAMES.forEach(name -> retained.set(new RetainedMessage(message(name), 0)));
 
         for (String filter : FILTERS) {
             List<String> found = new ArrayList<>();
-            for (RetainedMessage next = retained.nextCandidate(filter, "");
-                    next != null;
-                    next = retained.nextCandidate(filter, next.message().topic()))
-                if (TopicFilters.covers(filter, next.message().topic()))
-                    found.add(next.message().topic());
+            for (MqttShardPage page =
+                            MqttShardPage.newBuilder().setScannedTo("").build();
+                    page.hasScannedTo(); ) {
+                page = retained.search(new RetainedMessages.Matcher(List.of(filter)), page.getScannedTo());
+                page.getEntriesList().forEach(entry -> found.add(RetainedMessages.topic(entry.getKey())));
+            }
             Set<String> expected = matching(filter);
             assertThat(found).as(filter).containsExactlyInAnyOrderElementsOf(expected);
             for (String name : NAMES)
@@ -67,19 +71,12 @@ class FiltersTest {
 
     @Test
     void theRetainedTreeIsListedLevelByLevel() {
-        RetainedMessages retained = new RetainedMessages();
+        RetainedMessages retained = new RetainedMessages(HeapTable::new);
         List.of("a", "a/x", "a!", "b/y/z", "/c").forEach(name -> retained.set(new RetainedMessage(message(name), 0)));
 
-        assertThat(retained.levels("", null, 9))
-                .extracting(
-                        level -> level.name() + (level.message() != null ? "=" : "") + (level.hasChildren() ? "/" : ""))
-                .containsExactly("/", "a=/", "a!=", "b/");
-        assertThat(retained.levels("", "a", 1))
-                .extracting(RetainedMessages.Level::name)
-                .containsExactly("a!");
-        assertThat(retained.levels("b/", null, 9))
-                .extracting(RetainedMessages.Level::name)
-                .containsExactly("y");
+        assertThat(levels(retained.levels("", null))).containsExactly("/", "a=/", "a!=", "b/");
+        assertThat(levels(retained.levels("", "a"))).containsExactly("a!=", "b/");
+        assertThat(levels(retained.levels("b/", null))).containsExactly("y/");
     }
 
     @Test
@@ -142,5 +139,12 @@ class FiltersTest {
 
     private static Message message(String topic) {
         return new Message(topic, ByteString.copyFromUtf8("x"), 0, true, Message.Properties.NONE, "");
+    }
+
+    private static Stream<String> levels(MqttShardPage page) {
+        return page.getEntriesList().stream()
+                .map(entry -> Pages.value(entry, MqttRetainedLevel.parser()))
+                .map(level ->
+                        level.getLevel() + (level.getSize() > 0 ? "=" : "") + (level.getHasChildren() ? "/" : ""));
     }
 }

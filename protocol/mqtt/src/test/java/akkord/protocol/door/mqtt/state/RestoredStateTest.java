@@ -25,7 +25,7 @@ class RestoredStateTest {
     private static final MqttNode NODE =
             MqttNode.newBuilder().setId(1).setEpoch(9).build();
 
-    private final RestoredState state = new RestoredState();
+    private final RestoredState state = new RestoredState(Shards.COMMON);
 
     @Test
     void aSessionWhoseClaimWasCompactedIsOfflineAndHasTranslatedOffsets() throws Exception {
@@ -46,7 +46,7 @@ class RestoredStateTest {
         add(41, StateKey.session("lamp", 5).set(former));
         add(42, StateKey.presence("lamp", 5).set(online.build()));
 
-        SessionTable table = new SessionTable();
+        SessionTable table = new SessionTable(Shards.COMMON);
         List<StateChange> records = records();
         for (int offset = 0; offset < records.size(); offset++) {
             table.reached(offset);

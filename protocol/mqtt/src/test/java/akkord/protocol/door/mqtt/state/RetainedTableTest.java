@@ -9,7 +9,7 @@ import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Objects;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RetainedTableTest {
     private static final TopicIdPartition PARTITION = new TopicIdPartition(new TopicId(1, 1), 0);
 
-    private final RetainedMessages messages = new RetainedMessages();
+    private final RetainedMessages messages = new RetainedMessages(HeapTable::new);
     private final RetainedTable table = table(messages);
 
     @Test
@@ -40,7 +40,7 @@ class RetainedTableTest {
         table.readLogged(PARTITION, logged(1, newer, new Generation(1, 1)), 0);
         LogRecord current = saved(table);
 
-        RetainedMessages loaded = new RetainedMessages();
+        RetainedMessages loaded = new RetainedMessages(HeapTable::new);
         RetainedTable starting = table(loaded);
         for (RetainedTable each : List.of(table, starting)) {
             each.readSaved(current, 0);
@@ -51,8 +51,54 @@ class RetainedTableTest {
         assertThat(List.of(value(messages), value(loaded))).containsOnly(newer);
     }
 
+    @Test
+    void anExpiredMessageReplacesTheOlderOneAndIsRemovedInTime() {
+        for (Message each : List.of(
+                message("replaced", 0),
+                message("replaced", 1),
+                message("later", 9),
+                message("kept", 9),
+                message("kept", 0))) table.readSaved(MessageRecords.record(each).at(0, 0), 5);
+        assertThat(messages.count()).isEqualTo(2);
+
+        table.removeExpired(9);
+
+        assertThat(messages.count()).isOne();
+        assertThat(messages.get("kept")).isNotNull();
+    }
+
+    @Test
+    void aResentMessageKeepsTheOffsetOfItsFirstAttemptAndShowsNoHeaderForIt() {
+        table.readSaved(
+                MessageRecords.retainedRecord(message("a", 0), OptionalLong.of(3))
+                        .at(8, 0),
+                0);
+
+        assertThat(RetainedMessages.message(messages.read("a").getEntries(0)))
+                .isEqualTo(new RetainedMessage(message("a", 0), 3));
+    }
+
+    @Test
+    void aShardsOwnRecordsReplaceTheMessagesThatItAdopts() {
+        RetainedMessages common = new RetainedMessages(HeapTable::new);
+        for (String topic : List.of("foreign", "kept", "removed"))
+            common.set(new RetainedMessage(message(topic, 0), 7));
+
+        assertThat(table.adopt(common, topic -> !topic.equals("foreign"))).containsExactly("kept", "removed");
+        table.readSaved(new LogRecord(ByteString.copyFromUtf8("removed"), null, List.of()), 0);
+
+        assertThat(table.takeUnsaved(9, 9999))
+                .extracting(each -> each.keyText() + "=" + each.valueOrEmpty().toStringUtf8())
+                .containsExactly("kept=on", "removed=");
+    }
+
+    private static Message message(String topic, long expiresAtMillis) {
+        return new Message(topic, ByteString.copyFromUtf8("on"), 2, true, Message.Properties.NONE, "lamp")
+                .expiringAt(expiresAtMillis);
+    }
+
     private static RetainedTable table(RetainedMessages messages) {
-        return new RetainedTable(messages, new RetainedLimit(messages, 1 << 20, () -> 1));
+        return new RetainedTable(messages, (message, bytes) -> true);
     }
 
     private static String value(RetainedMessages messages) {
@@ -67,7 +113,7 @@ class RetainedTableTest {
     }
 
     private static LogRecord saved(RetainedTable table) {
-        return fetched(0, Objects.requireNonNull(table.takeUnsaved()));
+        return fetched(0, table.takeUnsaved(1, 1).get(0));
     }
 
     private static LogRecord fetched(long offset, LogRecord record) {

@@ -3,17 +3,18 @@ package akkord.protocol.door.mqtt.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.grpc.v1.MqttPresence;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class SessionTableTest {
 
-    private final SessionTable table = new SessionTable();
+    private final SessionTable table = new SessionTable(Shards.COMMON);
 
     @Test
     void theLongestExpiryAlsoAppliesToASessionThatWasStoredWithout() throws Exception {
-        SessionTable limited = new SessionTable(60);
+        SessionTable limited = new SessionTable(new SessionRecords(Shards.COMMON, 60), HeapTable::new);
         StateKey key = StateKey.presence("old", 1);
         limited.apply(0, key.set(MqttPresence.getDefaultInstance()));
         MqttPresence forever = MqttPresence.newBuilder()
@@ -36,6 +37,43 @@ class SessionTableTest {
         assertThat(table.get("loaded").current()).isNotNull();
         assertThat(table.get("deleted").current()).isNull();
         assertThat(table.get("missed").current()).isNotNull();
+    }
+
+    @Test
+    void aMovedSessionYieldsToTheShardsFirstClaimAndALateCopyDoesNotBringItBack() throws Exception {
+        applyOnline(5000, "lamp", 4000);
+        List<StateChange> copy = table.get("lamp").offlineCopy(0);
+        SessionTable shard = new SessionTable(1);
+        shard.reached(0);
+        Owners moved = shard.apply(0, copy.get(0));
+        shard.loaded();
+        assertThat(moved.current()).isNotNull().matches(owner -> !owner.isOnline());
+
+        shard.apply(1, moved.deletions().get(0));
+        Owners claimed = shard.apply(2, StateKey.presence("lamp", 2).set(MqttPresence.getDefaultInstance()));
+
+        assertThat(claimed.all().get(0).generation()).isGreaterThan(4000);
+        assertThat(shard.apply(3, copy.get(0)).current()).isNull();
+    }
+
+    @Test
+    void aCopyEqualsTheHoldersSessionWheneverItsSnapshotIsTakenAndArrives() {
+        List<StateChange> log = List.of(
+                StateKey.presence("lamp", 1).set(MqttPresence.getDefaultInstance()),
+                StateKey.presence("lamp", 2).set(MqttPresence.getDefaultInstance()),
+                StateKey.presence("lamp", 1).delete());
+        List<Owners> snapshots = new ArrayList<>(List.of(table.get("lamp")));
+        for (int offset = 0; offset < log.size(); offset++) snapshots.add(table.apply(offset, log.get(offset)));
+
+        for (int taken = 0; taken <= log.size(); taken++)
+            for (int arrives = 0; arrives <= log.size(); arrives++) {
+                SessionCopy copy = new SessionCopy(new SessionRecords(Shards.COMMON, 0));
+                for (int offset = 0; offset < arrives; offset++) copy.apply(offset, log.get(offset));
+                assertThat(copy.load(snapshots.get(taken), taken)).isEqualTo(snapshots.get(Math.max(taken, arrives)));
+                for (int offset = arrives; offset < log.size(); offset++)
+                    assertThat(copy.apply(offset, log.get(offset)))
+                            .isEqualTo(offset < taken ? null : snapshots.get(offset + 1));
+            }
     }
 
     private void applyOnline(long offset, String clientId, long generation) throws Exception {

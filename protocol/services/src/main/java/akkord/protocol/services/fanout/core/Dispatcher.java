@@ -213,23 +213,27 @@ public final class Dispatcher {
         partition.head = next;
         hasMoved = true;
         if (index != null && next < from) index.remove(id);
+        long unnamedFrom = from;
         if (index != null || !filters.isEmpty())
             for (LogRecord record : records) {
                 String name = naming.apply(partition.topic, record);
                 if (name == null) continue;
-                if (index != null) index.add(id, record.offset(), name);
+                if (index != null) index.add(id, unnamedFrom, record.offset(), name, true);
+                unnamedFrom = record.offset() + 1;
                 Offer offer = new Offer(partition.topic, id, name, record);
                 filters.match(name, registration -> {
                     Inbox inbox = registration.inbox();
                     if (inbox.offset(id) == null && !deliver(offer, registration)) inbox.setOffset(id, record.offset());
                 });
             }
+        if (index != null && unnamedFrom < next) index.add(id, unnamedFrom, next - 1, null, true);
         if (from <= next) serve(partition, from, records, next);
     }
 
     public void scanned(Scan scan, List<LogRecord> records, long next) {
         Partition partition = endScan(scan);
         if (partition == null) return;
+        if (index != null) indexScanned(index, partition, scan.from(), records);
         makeRoom();
         serve(partition, scan.from(), records, Math.max(scan.from(), Math.min(next, partition.head)));
     }
@@ -296,6 +300,16 @@ public final class Dispatcher {
         if (partition.scans++ % 2 == 0) return behind.firstKey();
         partition.sweptTo = Objects.requireNonNullElse(behind.lowerKey(partition.sweptTo), behind.lastKey());
         return partition.sweptTo;
+    }
+
+    /** The next subscriber that returns from before this node's start can then skip these records. */
+    private void indexScanned(NameIndex names, Partition partition, long from, List<LogRecord> records) {
+        long unnamedFrom = from;
+        for (LogRecord record : records) {
+            if (record.offset() < from || record.offset() >= partition.head) continue;
+            names.add(partition.id, unnamedFrom, record.offset(), naming.apply(partition.topic, record), false);
+            unnamedFrom = record.offset() + 1;
+        }
     }
 
     private @Nullable Partition endScan(Scan scan) {

@@ -10,11 +10,13 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells which parts of the partitions cannot match a subscriber's filters, so that a returning subscriber does not read them. Each section
  * of a partition has a Bloom filter of the levels of its records' names, each with its depth. A filter can match only where all its
- * literal levels occur. The index covers what the node has read since its start; at its limit it forgets the oldest sections.
+ * literal levels occur. The index covers what the node has read since its start, also for other subscribers;
+ * at its limit it forgets the oldest sections.
  *
  * <p>Only for a syntax in which the wildcard for many levels is a filter's last level.
  */
@@ -37,6 +39,9 @@ public final class NameIndex {
         final TopicIdPartition partition;
         final long from;
         final long[] bits = new long[SECTION_BITS / 64];
+        /** The offset after the last one that the section covers. */
+        long to;
+
         int levels;
         int records;
 
@@ -69,7 +74,7 @@ public final class NameIndex {
     private final FilterSyntax syntax;
     private final long sectionsMax;
 
-    /** A section reaches to the next one, and the last to the partition's head. */
+    /** By first offset. There are gaps where the node has not read. */
     private final Map<TopicIdPartition, NavigableMap<Long, Section>> byPartition = new HashMap<>();
 
     private final ArrayDeque<Section> oldestFirst = new ArrayDeque<>();
@@ -83,9 +88,18 @@ public final class NameIndex {
         return (long) oldestFirst.size() * SECTION_BYTES;
     }
 
-    /** Call for every record that subscribers may get, in the order of its partition. */
-    void add(TopicIdPartition partition, long offset, String name) {
-        Section section = sectionFor(partition, offset);
+    /**
+     * Adds a record, unless the index has it.
+     *
+     * @param unnamedFrom no record from this offset up to the given one has a name
+     * @param name null if this record has none either
+     * @param isNew false for a scan of older records, which never displace newer ones
+     */
+    void add(TopicIdPartition partition, long unnamedFrom, long offset, @Nullable String name, boolean isNew) {
+        Section section = sectionFor(partition, unnamedFrom, offset, isNew);
+        if (section == null) return;
+        section.to = offset + 1;
+        if (name == null) return;
         section.records++;
         for (int depth = 0, from = 0; from <= name.length(); depth++) {
             int end = name.indexOf(syntax.separator(), from);
@@ -105,22 +119,31 @@ public final class NameIndex {
         Long first = sections == null ? null : sections.floorKey(offset);
         if (sections == null || first == null || offset >= head || filters.size() > FILTERS_MAX) return offset;
         List<long[]> wanted = filters.stream().map(this::literalLevels).toList();
-        for (Section section : sections.tailMap(first, true).values())
-            for (long[] levels : wanted) if (section.hasAll(levels)) return Math.max(offset, section.from);
-        return head;
+        long next = offset;
+        for (Section section : sections.tailMap(first, true).values()) {
+            if (section.from > next) break;
+            for (long[] levels : wanted) if (section.hasAll(levels)) return next;
+            next = Math.max(next, section.to);
+        }
+        return Math.min(next, head);
     }
 
-    private Section sectionFor(TopicIdPartition partition, long offset) {
+    private @Nullable Section sectionFor(TopicIdPartition partition, long from, long offset, boolean isNew) {
         NavigableMap<Long, Section> sections = byPartition.computeIfAbsent(partition, first -> new TreeMap<>());
-        Section last = sections.isEmpty() ? null : sections.lastEntry().getValue();
-        if (last != null && last.levels < SECTION_LEVELS_MAX && last.records < SECTION_RECORDS_MAX) return last;
+        Map.Entry<Long, Section> floor = sections.floorEntry(offset);
+        Section last = floor == null ? null : floor.getValue();
+        if (last != null && offset < last.to) return null;
+        if (last != null && last.to >= from && last.levels < SECTION_LEVELS_MAX && last.records < SECTION_RECORDS_MAX)
+            return last;
         if (oldestFirst.size() >= sectionsMax) {
+            if (!isNew) return null;
             Section oldest = oldestFirst.remove();
             Objects.requireNonNull(byPartition.get(oldest.partition)).remove(oldest.from);
         }
-        Section next = new Section(partition, offset);
-        sections.put(offset, next);
-        oldestFirst.add(next);
+        Section next = new Section(partition, last == null ? from : Math.max(from, last.to));
+        sections.put(next.from, next);
+        if (isNew) oldestFirst.addLast(next);
+        else oldestFirst.addFirst(next);
         return next;
     }
 

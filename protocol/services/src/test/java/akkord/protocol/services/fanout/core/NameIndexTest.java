@@ -39,6 +39,18 @@ class NameIndexTest {
         assertThat(catchUp("devices/7/command")).containsExactly((long) COMMAND);
     }
 
+    @Test
+    void afterARestartEachPartOfTheLogIsReadForOneSubscriberOnly() {
+        dispatcher.useIndex(new NameIndex(FilterSyntax.MQTT, 8 << 20));
+        dispatcher.addPartition("mqtt", PARTITION, 0, RECORDS);
+        assertThat(catchUp("other", RECORDS / 2)).isEmpty();
+
+        assertThat(catchUp("devices/7/command")).containsExactly((long) COMMAND);
+        assertThat(catchUp("devices/300000/#")).containsExactly(300_000L);
+
+        assertThat(scannedRecords).isBetween(RECORDS, RECORDS + RECORDS / 20);
+    }
+
     private void fill(long indexBytes) {
         dispatcher.useIndex(new NameIndex(FilterSyntax.MQTT, indexBytes));
         dispatcher.addPartition("mqtt", PARTITION, 0, 0);
@@ -46,7 +58,11 @@ class NameIndexTest {
     }
 
     private List<Long> catchUp(String filter) {
-        Inbox inbox = dispatcher.resume(Map.of(PARTITION, 0L), List.of(filter), () -> {});
+        return catchUp(filter, 0);
+    }
+
+    private List<Long> catchUp(String filter, long from) {
+        Inbox inbox = dispatcher.resume(Map.of(PARTITION, from), List.of(filter), () -> {});
         List<Long> offsets = new ArrayList<>();
         while (!dispatcher.position(inbox).equals(dispatcher.heads())) {
             for (Dispatcher.Scan scan : dispatcher.takeScans(1)) {

@@ -1,0 +1,128 @@
+package akkord.protocol.door.mqtt.shard;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.state.Offsets;
+import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.door.mqtt.state.Shards;
+import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
+import akkord.protocol.grpc.v1.ReadMqttShardsResponse;
+import com.google.common.base.Suppliers;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The shards that this node holds. One thread changes which they are; any thread may query them. */
+public final class HeldShards {
+
+    /** Each shard that is loading holds two fetches in the heap. */
+    private static final int LOADING_MAX = 2;
+
+    private final ShardContext context;
+    private final Path folder;
+    private final long cacheBytes;
+    private final Map<Integer, Shard> byNumber = new ConcurrentHashMap<>();
+    private volatile @Nullable DiskCache cache;
+
+    public HeldShards(ShardContext context, Path folder, long cacheBytes) {
+        this.context = context;
+        this.folder = folder;
+        this.cacheBytes = cacheBytes;
+    }
+
+    /** Null unless the shard is loaded. */
+    public @Nullable Shard get(int number) {
+        Shard shard = byNumber.get(number);
+        return shard != null && shard.isLoaded() && !shard.hasFailed() ? shard : null;
+    }
+
+    /** Throws UNAVAILABLE unless the shard is loaded. */
+    public Shard require(int number) {
+        Shard shard = get(number);
+        if (shard == null) throw Shard.unavailable(number);
+        return shard;
+    }
+
+    /**
+     * Drops the other shards, and begins to load some of these, after the common shard. Call it again after {@code onLoaded}.
+     *
+     * @param isReadable false for a shard whose partitions have no leader; it would keep the others waiting
+     * @return whether all readable ones are loaded
+     */
+    public boolean hold(Set<Integer> wanted, IntPredicate isReadable, Runnable onLoaded) {
+        for (Shard shard : byNumber.values()) {
+            if (shard.number() == Shards.COMMON || wanted.contains(shard.number())) continue;
+            byNumber.remove(shard.number());
+            shard.close();
+            shard.dropTables();
+        }
+        Shard common = get(Shards.COMMON);
+        List<Integer> missing = common == null
+                ? List.of(Shards.COMMON)
+                : wanted.stream()
+                        .filter(number -> get(number) == null && isReadable.test(number))
+                        .sorted()
+                        .toList();
+        for (int number : missing) {
+            if (byNumber.containsKey(number)
+                    || missing.stream().filter(byNumber::containsKey).count() >= LOADING_MAX) continue;
+            Shard shard = new Shard(number, context, cache());
+            byNumber.put(number, shard);
+            shard.load(common).thenRun(onLoaded);
+        }
+        return missing.isEmpty();
+    }
+
+    public boolean hasFailed() {
+        return byNumber.values().stream().anyMatch(Shard::hasFailed);
+    }
+
+    public void dropAll() {
+        byNumber.values().forEach(Shard::close);
+        byNumber.clear();
+        DiskCache own = cache;
+        cache = null;
+        if (own != null) own.close();
+    }
+
+    public long heapBytes() {
+        DiskCache own = cache;
+        return own == null ? 0 : own.heapBytes();
+    }
+
+    /** Answers a query of this or another node. Fails with UNAVAILABLE unless all its shards are loaded. */
+    public CompletionStage<ReadMqttShardsResponse> read(ReadMqttShardsRequest in) {
+        return CompletableFuture.completedFuture(in).thenComposeAsync(this::reachAndAnswer, context.executor());
+    }
+
+    private CompletionStage<ReadMqttShardsResponse> reachAndAnswer(ReadMqttShardsRequest in) {
+        List<Shard> shards =
+                in.getShardsMap().keySet().stream().map(this::require).toList();
+        Map<TopicIdPartition, Long> heads = Offsets.of(in.getHeadsList());
+        CompletableFuture<Void> reached = CompletableFuture.allOf(shards.stream()
+                .map(shard ->
+                        shard.reach(in.getShardsOrThrow(shard.number()), heads).toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+        // Each stage ends on the context's executor, so this one runs there too.
+        return reached.thenApply(all -> {
+            Supplier<RetainedMessages.Matcher> matcher = Suppliers.memoize(
+                    () -> new RetainedMessages.Matcher(in.getRetainedFilters().getFiltersList()));
+            ReadMqttShardsResponse.Builder response = ReadMqttShardsResponse.newBuilder();
+            for (Shard shard : shards) response.putPages(shard.number(), shard.answer(in, matcher));
+            return response.build();
+        });
+    }
+
+    private DiskCache cache() {
+        DiskCache own = cache;
+        if (own == null) own = new DiskCache(folder, cacheBytes);
+        cache = own;
+        return own;
+    }
+}

@@ -1,0 +1,331 @@
+package akkord.protocol.door.mqtt.shard;
+
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.config.TopicName;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.door.mqtt.state.OwnersCodec;
+import akkord.protocol.door.mqtt.state.Pages;
+import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.door.mqtt.state.RetainedTable;
+import akkord.protocol.door.mqtt.state.SessionRecords;
+import akkord.protocol.door.mqtt.state.SessionTable;
+import akkord.protocol.door.mqtt.state.Shards;
+import akkord.protocol.door.mqtt.state.SortedTable;
+import akkord.protocol.door.mqtt.state.StateChange;
+import akkord.protocol.door.mqtt.state.StateKey;
+import akkord.protocol.grpc.v1.MqttRetainedUsage;
+import akkord.protocol.grpc.v1.MqttShardPage;
+import akkord.protocol.grpc.v1.MqttShardTotals;
+import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
+import akkord.protocol.services.fanout.Subscriber;
+import akkord.protocol.services.fanout.TopicFollower;
+import akkord.protocol.services.fanout.core.Match;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One shard that this node holds. It follows its partitions of the two internal topics and, unless it is the common shard, its retained
+ * records in the routed topics. Any thread; its methods may wait for the disk.
+ */
+public final class Shard {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
+
+    /** Queries get a turn after so many records of the routed topics. */
+    private static final int RECORDS_PER_LOCK = 1000;
+
+    private final int number;
+    private final ShardContext context;
+    private final List<DiskCache.Table<?>> tables = new ArrayList<>();
+    private final SessionTable sessions;
+    private final RetainedMessages messages;
+    private final RetainedTable retained;
+    private final CompletableFuture<TopicFollower> stateFollower = new CompletableFuture<>();
+    private final CompletableFuture<TopicFollower> savedFollower = new CompletableFuture<>();
+    private @Nullable Subscriber subscriber;
+    private volatile List<String> adopted = List.of();
+    private volatile long stateEnd;
+    private volatile long savedEnd;
+    private volatile boolean isLoaded;
+    private volatile boolean hasFailed;
+    private volatile boolean isClosed;
+
+    Shard(int number, ShardContext context, DiskCache cache) {
+        this.number = number;
+        this.context = context;
+        SortedTable.Factory factory = new SortedTable.Factory() {
+            @Override
+            public <V> SortedTable<V> create(SortedTable.Codec<V> codec) {
+                DiskCache.Table<V> table = cache.create(codec);
+                tables.add(table);
+                return table;
+            }
+        };
+        sessions = new SessionTable(new SessionRecords(number, context.sessionExpirySecondsMax()), factory);
+        messages = new RetainedMessages(factory);
+        retained = new RetainedTable(messages, context.retainedLimit()::keeps);
+    }
+
+    /** Names a record of a routed topic by its shard; null unless it has the retain flag. */
+    public static @Nullable String nameOf(String topic, LogRecord record) {
+        return MessageRecords.isRetained(record) ? Integer.toString(Shards.of(record.keyText())) : null;
+    }
+
+    public int number() {
+        return number;
+    }
+
+    /** Uses the sessions under the shard's lock. Throws UNAVAILABLE if the node no longer holds the shard. */
+    public <T> T withSessions(Function<SessionTable, T> action) {
+        return locked(() -> action.apply(sessions));
+    }
+
+    /** As {@link #withSessions}. */
+    public <T> T withRetained(Function<RetainedTable, T> action) {
+        return locked(() -> action.apply(retained));
+    }
+
+    /** The offsets of the routed topics below which the retained records are applied. */
+    public Map<TopicIdPartition, Long> position() {
+        applyLogged();
+        return locked(() -> subscriber == null ? Map.of() : subscriber.position());
+    }
+
+    /** The topics whose messages were taken from the common shard, and are still stored there. */
+    public List<String> adopted() {
+        return adopted;
+    }
+
+    public void forgetAdopted() {
+        adopted = List.of();
+    }
+
+    public long sessionBytes() {
+        return sessions.bytes();
+    }
+
+    public long persistentSessionBytes() {
+        return sessions.persistentBytes();
+    }
+
+    public long retainedBytes() {
+        return messages.bytes();
+    }
+
+    /** The offset up to which the shard has read its partition of the topic of retained messages. */
+    public long savedEnd() {
+        return savedEnd;
+    }
+
+    public CompletionStage<Void> syncSessions() {
+        return stateFollower.thenCompose(TopicFollower::sync);
+    }
+
+    public CompletionStage<Void> syncSaved() {
+        return savedFollower.thenCompose(TopicFollower::sync);
+    }
+
+    public MqttShardPage usage(MqttRetainedUsage of) {
+        return locked(() -> MqttShardPage.newBuilder()
+                .setTotals(totals().clearShared())
+                .setTopicBytes(messages.bytesOfTopic(of.getTopic()))
+                .setPublisherBytes(messages.bytesOfPublisher(of.getPublisher()))
+                .build());
+    }
+
+    /** Answers a query from what the shard has now. */
+    MqttShardPage answer(ReadMqttShardsRequest in, Supplier<RetainedMessages.Matcher> matcher) {
+        long nowMillis = System.currentTimeMillis();
+        MqttShardPage.Builder page = MqttShardPage.newBuilder();
+        return locked(() -> {
+            if (in.hasTotals() || in.hasLevelPrefix()) retained.removeExpired(nowMillis);
+            return switch (in.getQueryCase()) {
+                case SESSION ->
+                    page.setNextOffset(stateEnd)
+                            .addEntries(Pages.entry(
+                                    in.getSession(), OwnersCodec.INSTANCE.encode(sessions.get(in.getSession()))))
+                            .build();
+                case SESSION_PREFIX -> sessions.list(in.getSessionPrefix(), in.getAfter(), nowMillis);
+                case RETAINED_TOPIC -> messages.read(in.getRetainedTopic());
+                case RETAINED_FILTERS -> messages.search(matcher.get(), in.getAfter());
+                case LEVEL_PREFIX -> messages.levels(in.getLevelPrefix(), in.hasAfter() ? in.getAfter() : null);
+                case TOTALS -> page.setTotals(totals()).build();
+                case USAGE -> usage(in.getUsage());
+                case QUERY_NOT_SET -> page.build();
+            };
+        });
+    }
+
+    boolean isLoaded() {
+        return isLoaded;
+    }
+
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /**
+     * Reads the shard. The saved messages are read after their position, so they include all changes below it, and after the common
+     * shard's messages, which they replace.
+     *
+     * @param common null for the common shard itself
+     */
+    CompletionStage<Void> load(@Nullable Shard common) {
+        Map<TopicIdPartition, Long> position = context.savedPosition().apply(number);
+        stateFollower.complete(follow(TopicName.MQTT_STATE, this::applyState));
+        return (common == null
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : common.syncSaved().thenRunAsync(() -> adopt(common), context.executor()))
+                .thenRun(() -> savedFollower.complete(follow(TopicName.MQTT_RETAINED, this::applySaved)))
+                .thenCompose(following -> syncSaved())
+                .thenCombineAsync(syncSessions(), (saved, state) -> locked(() -> begin(position)), context.executor())
+                .handle((begun, failure) -> {
+                    if (failure != null) fail(failure);
+                    return null;
+                });
+    }
+
+    /** Completes when the shard has read as far as the caller of a query has. Fails while it catches up with the routed topics. */
+    CompletionStage<Void> reach(long stateOffset, Map<TopicIdPartition, Long> heads) {
+        if (stateEnd < stateOffset)
+            return syncSessions().thenComposeAsync(synced -> reach(0, heads), context.executor());
+        if (number == Shards.COMMON || heads.isEmpty() || hasPassed(heads))
+            return CompletableFuture.completedFuture(null);
+        return context.retainedRecords()
+                .sync()
+                .thenRunAsync(
+                        () -> {
+                            // The caller may know a topic that has been deleted or truncated since.
+                            Map<TopicIdPartition, Long> existing =
+                                    context.retainedRecords().heads();
+                            existing.replaceAll((partition, head) -> Math.min(head, heads.getOrDefault(partition, 0L)));
+                            if (!hasPassed(existing)) throw unavailable(number);
+                        },
+                        context.executor());
+    }
+
+    /** Stops reading. The followers call the shard under their own locks, so they are closed outside of the shard's. */
+    void close() {
+        synchronized (this) {
+            isClosed = true;
+            if (subscriber != null) subscriber.close();
+        }
+        stateFollower.thenAccept(TopicFollower::close);
+        savedFollower.thenAccept(TopicFollower::close);
+    }
+
+    void dropTables() {
+        tables.forEach(DiskCache.Table::drop);
+    }
+
+    static RuntimeException unavailable(int shard) {
+        return Status.UNAVAILABLE
+                .withDescription("shard " + shard + " of MQTT's sessions and retained messages is being loaded")
+                .asRuntimeException();
+    }
+
+    private MqttShardTotals.Builder totals() {
+        return sessions.totals().setRetained(messages.count()).setRetainedBytes(messages.bytes());
+    }
+
+    private boolean hasPassed(Map<TopicIdPartition, Long> heads) {
+        Map<TopicIdPartition, Long> position = position();
+        return heads.entrySet().stream().allMatch(head -> position.getOrDefault(head.getKey(), 0L) >= head.getValue());
+    }
+
+    private void adopt(Shard common) {
+        adopted =
+                common.locked(() -> locked(() -> retained.adopt(common.messages, topic -> Shards.of(topic) == number)));
+    }
+
+    private boolean begin(Map<TopicIdPartition, Long> position) {
+        sessions.loaded();
+        retained.loaded();
+        if (number != Shards.COMMON) {
+            retained.followLog();
+            subscriber = context.retainedRecords()
+                    .resume(position, List.of(Integer.toString(number)), this::applyLoggedSoon);
+        }
+        isLoaded = true;
+        return true;
+    }
+
+    private void applyState(List<LogRecord> records, long nextOffset) {
+        for (LogRecord record : records) {
+            sessions.reached(record.offset());
+            StateKey key = StateKey.parse(record.keyText()).orElse(null);
+            if (key == null || !key.isOfSession()) continue;
+            Owners owners = sessions.apply(
+                    record.offset(), new StateChange(key, record.detached().value()));
+            if (isLoaded) context.onChange().accept(number, owners);
+        }
+        stateEnd = nextOffset;
+    }
+
+    private void applySaved(List<LogRecord> records, long nextOffset) {
+        for (LogRecord record : records) retained.readSaved(record, System.currentTimeMillis());
+        savedEnd = nextOffset;
+    }
+
+    private void applyLoggedSoon() {
+        context.executor().execute(this::applyLogged);
+    }
+
+    private void applyLogged() {
+        change(() -> {
+            for (int count = 0; count < RECORDS_PER_LOCK; count++) {
+                Match match = subscriber == null ? null : subscriber.poll();
+                if (match == null) return;
+                retained.readLogged(match.record().partition(), match.record().record(), System.currentTimeMillis());
+            }
+            applyLoggedSoon();
+        });
+    }
+
+    private TopicFollower follow(String topic, BiConsumer<List<LogRecord>, Long> apply) {
+        return context.reader()
+                .replay(
+                        topic,
+                        partition -> partition == number,
+                        (partition, records, nextOffset) -> change(() -> apply.accept(records, nextOffset)));
+    }
+
+    private synchronized void change(Runnable action) {
+        try {
+            if (!isClosed && !hasFailed) action.run();
+        } catch (RuntimeException failure) {
+            fail(failure);
+        }
+    }
+
+    private synchronized <T> T locked(Supplier<T> action) {
+        if (isClosed || hasFailed) throw unavailable(number);
+        try {
+            return action.get();
+        } catch (StatusRuntimeException otherShardIsGone) {
+            throw otherShardIsGone;
+        } catch (RuntimeException failure) {
+            fail(failure);
+            throw unavailable(number);
+        }
+    }
+
+    private void fail(Throwable failure) {
+        if (!isClosed && !hasFailed)
+            LOG.error("the cache of MQTT's shard {} has failed, and will be loaded again", number, failure);
+        hasFailed = true;
+    }
+}

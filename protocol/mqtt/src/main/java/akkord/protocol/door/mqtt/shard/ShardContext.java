@@ -1,0 +1,28 @@
+package akkord.protocol.door.mqtt.shard;
+
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.door.mqtt.state.RetainedLimit;
+import akkord.protocol.services.fanout.FanOut;
+import akkord.protocol.services.fanout.SharedReader;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+
+/**
+ * What the held shards need from their node.
+ *
+ * @param retainedRecords reads the routed topics, and names their records by {@link Shard#nameOf}
+ * @param savedPosition gives the position in the routed topics up to which a shard's retained messages are saved
+ * @param onChange gets each changed session of a loaded shard, with the shard's number; must not block
+ * @param executor may wait for the disk
+ */
+public record ShardContext(
+        SharedReader reader,
+        FanOut retainedRecords,
+        RetainedLimit retainedLimit,
+        long sessionExpirySecondsMax,
+        IntFunction<Map<TopicIdPartition, Long>> savedPosition,
+        BiConsumer<Integer, Owners> onChange,
+        Executor executor) {}

@@ -1,0 +1,96 @@
+package akkord.protocol.door.mqtt.shard;
+
+import akkord.protocol.door.mqtt.state.Shards;
+import akkord.protocol.grpc.v1.MqttClient;
+import akkord.protocol.grpc.v1.MqttShardPage;
+import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
+import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.services.access.PeerClients;
+import akkord.protocol.services.access.PeerPorts;
+import akkord.protocol.time.Stages;
+import akkord.protocol.time.SteadyTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+/** Sends queries to the nodes that hold their shards, and retries while a shard moves or loads. Any thread. */
+public final class ShardQueries {
+
+    /** The first call to a node that does not answer is given up after this time, and each later one after as long as the query has taken. */
+    private static final long CALL_MILLIS_MIN = 2000;
+
+    private static final long BACKOFF_MILLIS_MIN = 10;
+    private static final long BACKOFF_MILLIS_MAX = 500;
+
+    private final HeldShards held;
+    private final IntFunction<Optional<NodeImage>> otherHolder;
+    private final PeerClients<MqttClient> peers;
+    private final long timeoutMillis;
+    private final Executor executor;
+    private volatile boolean isClosed;
+
+    /** @param otherHolder gives a shard's node, unless that is this one */
+    public ShardQueries(
+            HeldShards held, IntFunction<Optional<NodeImage>> otherHolder, PeerPorts ports, Duration timeout) {
+        this.held = held;
+        this.otherHolder = otherHolder;
+        peers = new PeerClients<>(
+                ports, MqttClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
+        timeoutMillis = timeout.toMillis();
+        executor = ports.system().executionContext();
+    }
+
+    /** Returns a page for each shard of the request. Fails after the timeout. */
+    public CompletionStage<Map<Integer, MqttShardPage>> ask(ReadMqttShardsRequest request) {
+        return retrying(callMillis -> attempt(request, callMillis), SteadyTime.millis());
+    }
+
+    /** Completes when this node has loaded the common shard. Fails after the timeout. */
+    public CompletionStage<Shard> common() {
+        return retrying(
+                callMillis -> CompletableFuture.completedFuture(held.require(Shards.COMMON)), SteadyTime.millis());
+    }
+
+    public void close() {
+        isClosed = true;
+    }
+
+    private <T> CompletionStage<T> retrying(Function<Long, CompletionStage<T>> attempt, long beganMillis) {
+        return CompletableFuture.completedFuture(Math.max(CALL_MILLIS_MIN, SteadyTime.millis() - beganMillis))
+                .thenCompose(attempt)
+                .exceptionallyCompose(failure -> {
+                    long elapsedMillis = SteadyTime.millis() - beganMillis;
+                    if (isClosed || elapsedMillis >= timeoutMillis) return CompletableFuture.failedFuture(failure);
+                    long backoffMillis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_MILLIS_MIN + elapsedMillis / 4);
+                    return Stages.after(Duration.ofMillis(backoffMillis), executor)
+                            .thenCompose(paused -> retrying(attempt, beganMillis));
+                });
+    }
+
+    private CompletionStage<Map<Integer, MqttShardPage>> attempt(ReadMqttShardsRequest request, long callMillis) {
+        Map<Optional<NodeImage>, ReadMqttShardsRequest.Builder> byNode = new HashMap<>();
+        request.getShardsMap().forEach((shard, offset) -> byNode.computeIfAbsent(
+                        held.get(shard) != null ? Optional.empty() : otherHolder.apply(shard),
+                        first -> request.toBuilder().clearShards())
+                .putShards(shard, offset));
+        Map<Integer, MqttShardPage> pages = new ConcurrentHashMap<>();
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        byNode.forEach((node, part) -> calls.add(
+                (node.isEmpty() ? held.read(part.build()) : peers.of(node.get()).readShards(part.build()))
+                        .thenAccept(response -> pages.putAll(response.getPagesMap()))
+                        .toCompletableFuture()));
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
+                .orTimeout(callMillis, TimeUnit.MILLISECONDS)
+                .thenApply(all -> pages);
+    }
+}
