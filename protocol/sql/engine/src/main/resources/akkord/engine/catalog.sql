@@ -5,8 +5,9 @@ CREATE TEMP VIEW akkord_user AS SELECT c0 AS name FROM rows_from_java;
 CREATE TEMP VIEW akkord_types AS
     SELECT c0::BIGINT AS oid, c1 AS name, c2 AS long_name, c3::BIGINT AS array_oid, c4::SMALLINT AS length FROM rows_from_java;
 CREATE TEMP VIEW akkord_topics AS
-    SELECT c0::BIGINT + is_latest AS oid, c1 AS name, is_latest = 1 AS is_view, if(is_view, 'latest', 'public') AS schema_name
-    FROM rows_from_java, range(2) AS kinds(is_latest);
+    SELECT c0::BIGINT + is_latest AS oid, c1 AS name, nullif(c2, '') AS query, is_latest = 1 OR c2 <> '' AS is_view,
+        if(is_latest = 1, 'latest', 'public') AS schema_name
+    FROM rows_from_java, range(2) AS kinds(is_latest) WHERE is_latest = 0 OR c2 = '';
 CREATE TEMP VIEW akkord_columns AS
     SELECT c0::BIGINT + is_latest AS relation, c1::SMALLINT AS number, c2 AS name, c3::BIGINT AS type, c4::SMALLINT AS length,
         c5::INTEGER AS modifier
@@ -16,7 +17,7 @@ CREATE TEMP VIEW pg_namespace AS
     SELECT oid::BIGINT AS oid, nspname, 10::BIGINT AS nspowner, NULL::VARCHAR[] AS nspacl
     FROM (VALUES (11, 'pg_catalog'), (2200, 'public'), (2201, 'latest'), (2202, 'information_schema')) AS schemas(oid, nspname);
 CREATE TEMP VIEW pg_class AS
-    SELECT oid, name AS relname, if(is_view, 2201, 2200)::BIGINT AS relnamespace, 0::BIGINT AS reltype, 0::BIGINT AS reloftype,
+    SELECT oid, name AS relname, if(schema_name = 'latest', 2201, 2200)::BIGINT AS relnamespace, 0::BIGINT AS reltype, 0::BIGINT AS reloftype,
         10::BIGINT AS relowner, 0::BIGINT AS relam, 0::BIGINT AS relfilenode, 0::BIGINT AS reltablespace, 0 AS relpages,
         -1::FLOAT AS reltuples, 0::BIGINT AS reltoastrelid, false AS relhasindex, false AS relisshared, 'p' AS relpersistence,
         if(is_view, 'v', 'r') AS relkind, 0::SMALLINT AS relchecks, false AS relhasrules, false AS relhastriggers,
@@ -31,7 +32,9 @@ CREATE TEMP VIEW pg_attribute AS
     FROM akkord_columns;
 CREATE TEMP VIEW pg_type AS
     SELECT if(is_array, array_oid, base.oid) AS oid, if(is_array, '_', '') || name AS typname, 11::BIGINT AS typnamespace,
-        10::BIGINT AS typowner, if(is_array, -1, length)::SMALLINT AS typlen, 'b' AS typtype, if(is_array, 'A', 'U') AS typcategory,
+        10::BIGINT AS typowner, if(is_array, -1, length)::SMALLINT AS typlen, 'b' AS typtype,
+        CASE WHEN is_array THEN 'A' WHEN name = 'bool' THEN 'B' WHEN name = 'interval' THEN 'T' WHEN name IN ('text', 'name') THEN 'S'
+            WHEN regexp_matches(name, '^(int|float|numeric)') THEN 'N' WHEN regexp_matches(name, '^(date|time)') THEN 'D' ELSE 'U' END AS typcategory,
         true AS typisdefined, ',' AS typdelim, 0::BIGINT AS typrelid, if(is_array, base.oid, 0) AS typelem,
         if(is_array, 0, array_oid) AS typarray, if(is_array, 'array_in', name || 'in') AS typinput,
         if(is_array, 'array_recv', name || 'recv') AS typreceive, false AS typnotnull, 0::BIGINT AS typbasetype, -1 AS typtypmod,
@@ -52,11 +55,13 @@ CREATE TEMP VIEW pg_tables AS
         false AS hasindexes, false AS hasrules, false AS hastriggers, false AS rowsecurity
     FROM akkord_topics AS topic, akkord_user AS owner WHERE NOT is_view;
 CREATE TEMP VIEW pg_views AS
-    SELECT schema_name AS schemaname, topic.name AS viewname, owner.name AS viewowner, NULL::VARCHAR AS definition
+    SELECT schema_name AS schemaname, topic.name AS viewname, owner.name AS viewowner, query AS definition
     FROM akkord_topics AS topic, akkord_user AS owner WHERE is_view;
+CREATE TEMP VIEW pg_stat_user_tables AS
+    SELECT oid AS relid, schema_name AS schemaname, name AS relname, NULL::BIGINT AS n_live_tup FROM akkord_topics WHERE NOT is_view;
 CREATE TEMP VIEW pg_settings AS
     SELECT name, memory.main.current_setting(name) AS setting
-    FROM unnest(['server_version', 'server_version_num', 'server_encoding', 'max_index_keys', 'search_path']) AS settings(name);
+    FROM unnest(['server_version', 'server_version_num', 'server_encoding', 'max_index_keys', 'search_path', 'standard_conforming_strings']) AS settings(name);
 
 CREATE TEMP VIEW information_schema_schemata AS
     SELECT 'akkord' AS catalog_name, nspname AS schema_name, name AS schema_owner FROM pg_namespace, akkord_user;
@@ -65,15 +70,15 @@ CREATE TEMP VIEW information_schema_tables AS
         'NO' AS is_insertable_into
     FROM akkord_topics;
 CREATE TEMP VIEW information_schema_views AS
-    SELECT 'akkord' AS table_catalog, schema_name AS table_schema, name AS table_name, NULL::VARCHAR AS view_definition
+    SELECT 'akkord' AS table_catalog, schema_name AS table_schema, name AS table_name, query AS view_definition
     FROM akkord_topics WHERE is_view;
 CREATE TEMP VIEW information_schema_columns AS
     SELECT 'akkord' AS table_catalog, schema_name AS table_schema, topic.name AS table_name, field.name AS column_name,
-        number::INTEGER AS ordinal_position, NULL::VARCHAR AS column_default, 'YES' AS is_nullable, long_name AS data_type,
+        number::INTEGER AS ordinal_position, NULL::VARCHAR AS column_default, 'YES' AS is_nullable, if(kind.oid = type, long_name, 'ARRAY') AS data_type,
         NULL::INTEGER AS character_maximum_length, if(modifier > 0, (modifier - 4) >> 16, NULL) AS numeric_precision,
-        if(modifier > 0, (modifier - 4) & 65535, NULL) AS numeric_scale, 'pg_catalog' AS udt_schema, kind.name AS udt_name,
+        if(modifier > 0, (modifier - 4) & 65535, NULL) AS numeric_scale, 'pg_catalog' AS udt_schema, if(kind.oid = type, '', '_') || kind.name AS udt_name,
         'NO' AS is_identity, 'NEVER' AS is_generated
-    FROM akkord_columns AS field JOIN akkord_topics AS topic ON topic.oid = relation JOIN akkord_types AS kind ON kind.oid = type;
+    FROM akkord_columns AS field JOIN akkord_topics AS topic ON topic.oid = relation JOIN akkord_types AS kind ON type IN (kind.oid, array_oid);
 
 -- Topics have no keys, indexes, defaults, comments, policies or partitions in PostgreSQL's sense.
 CREATE TEMP TABLE information_schema_table_constraints (constraint_catalog TEXT, constraint_schema TEXT, constraint_name TEXT,
@@ -93,7 +98,7 @@ CREATE TEMP TABLE pg_enum (oid BIGINT, enumtypid BIGINT, enumsortorder FLOAT, en
 CREATE TEMP TABLE pg_extension (oid BIGINT, extname TEXT, extnamespace BIGINT, extversion TEXT);
 CREATE TEMP TABLE pg_index (indexrelid BIGINT, indrelid BIGINT, indnatts SMALLINT, indnkeyatts SMALLINT, indisunique BOOLEAN,
     indisprimary BOOLEAN, indisclustered BOOLEAN, indisvalid BOOLEAN, indisreplident BOOLEAN, indkey SMALLINT[], indoption SMALLINT[],
-    indexprs TEXT, indpred TEXT);
+    indclass BIGINT[], indcollation BIGINT[], indnullsnotdistinct BOOLEAN, indexprs TEXT, indpred TEXT);
 CREATE TEMP TABLE pg_indexes (schemaname TEXT, tablename TEXT, indexname TEXT, indexdef TEXT);
 CREATE TEMP TABLE pg_inherits (inhrelid BIGINT, inhparent BIGINT, inhseqno INT, inhdetachpending BOOLEAN);
 CREATE TEMP TABLE pg_matviews (schemaname TEXT, matviewname TEXT, definition TEXT);
@@ -108,3 +113,12 @@ CREATE TEMP TABLE pg_range (rngtypid BIGINT, rngsubtype BIGINT, rngmultitypid BI
 CREATE TEMP TABLE pg_statistic_ext (oid BIGINT, stxrelid BIGINT, stxname TEXT, stxnamespace BIGINT, stxstattarget INT,
     stxkeys SMALLINT[], stxkind TEXT[]);
 CREATE TEMP TABLE pg_tablespace (oid BIGINT, spcname TEXT);
+CREATE TEMP TABLE pg_conversion (oid BIGINT, conname TEXT, conforencoding INT, contoencoding INT);
+CREATE TEMP TABLE pg_language (oid BIGINT, lanname TEXT);
+CREATE TEMP TABLE pg_opclass (oid BIGINT, opcname TEXT, opcdefault BOOLEAN);
+CREATE TEMP TABLE pg_policies (schemaname TEXT, tablename TEXT, policyname TEXT);
+CREATE TEMP TABLE pg_rewrite (oid BIGINT, rulename TEXT, ev_class BIGINT);
+CREATE TEMP TABLE pg_sequence (seqrelid BIGINT, seqtypid BIGINT, seqstart BIGINT, seqincrement BIGINT, seqmax BIGINT, seqmin BIGINT,
+    seqcache BIGINT, seqcycle BOOLEAN);
+CREATE TEMP TABLE pg_shdescription (objoid BIGINT, classoid BIGINT, description TEXT);
+CREATE TEMP TABLE pg_trigger (oid BIGINT, tgrelid BIGINT, tgname TEXT, tgfoid BIGINT, tgisinternal BOOLEAN);

@@ -64,6 +64,10 @@ CREATE MACRO postgres_jsonb_array_length_1(list) AS postgres_json_array_length_1
 CREATE MACRO postgres_json_extract_path_2(document, a) AS
     coalesce(pg_json_member(document, a), pg_json_member(document, TRY_CAST(a AS BIGINT)));
 CREATE MACRO postgres_json_extract_path_text_2(document, a) AS akkord_json_text(postgres_json_extract_path_2(document, a), '');
+CREATE MACRO postgres_make_date_3(year, month, day) AS
+    CASE WHEN year < 1 THEN error('make_date takes no year before 1') ELSE make_date(year, month, day) END;
+CREATE MACRO pg_shift_right(value, bits) AS value >> (bits & CASE typeof(value) WHEN 'INTEGER' THEN 31 WHEN 'BIGINT' THEN 63 ELSE -1 END);
+CREATE MACRO pg_output(value) AS CASE WHEN typeof(value) = 'BOOLEAN' THEN left(CAST(value AS VARCHAR), 1) ELSE pg_text(value) END;
 CREATE MACRO pg_subscript(index) AS CASE WHEN typeof(index) LIKE '%INT%' AND CAST(index AS VARCHAR) LIKE '-%' THEN NULL ELSE index END;
 -- The inner cast fails for a text with a fraction, which DuckDB would round. Unlike error(), it is allowed inside try().
 CREATE MACRO pg_whole(value) AS CASE WHEN CAST(CASE WHEN typeof(value) = 'VARCHAR' AND regexp_matches(CAST(value AS VARCHAR), '\.\d*[1-9]')
@@ -81,6 +85,12 @@ CREATE MACRO jsonb_typeof(value) AS json_typeof(value);
 CREATE MACRO to_jsonb(value) AS to_json(value);
 CREATE MACRO quote_ident(name) AS
     CASE WHEN regexp_full_match(name, '[a-z_][a-z0-9_]*') THEN name ELSE '"' || replace(name, '"', '""') || '"' END;
+
+CREATE MACRO quote_literal(value) AS
+    if(contains(pg_text(value), '\'), 'E', '') || '''' || replace(replace(pg_text(value), '\', '\\'), '''', '''''') || '''';
+CREATE MACRO quote_nullable(value) AS coalesce(quote_literal(value), 'NULL');
+CREATE MACRO parse_ident(name) AS list_transform(regexp_extract_all(name, '"(?:[^"]|"")+"|[^."\s]+'),
+    lambda part: if(part[1] = '"', replace(part[2:-2], '""', '"'), lower(part)));
 
 -- The functions that clients call on the catalogue. An odd oid is a view in the schema latest.
 CREATE MACRO current_database() AS 'akkord';
@@ -101,11 +111,21 @@ CREATE MACRO format_type(oid, modifier) AS CASE oid
     WHEN 1083 THEN 'time without time zone' WHEN 1114 THEN 'timestamp without time zone'
     WHEN 1184 THEN 'timestamp with time zone' WHEN 1186 THEN 'interval' WHEN 2950 THEN 'uuid'
     WHEN 1700 THEN 'numeric' || CASE WHEN modifier > 0 THEN '(' || ((modifier - 4) >> 16) || ',' || ((modifier - 4) & 65535) || ')' ELSE '' END
-    ELSE '???' END;
+    WHEN oid THEN '???' END;
 CREATE MACRO pg_get_expr(expression, relation) AS NULL::VARCHAR, (expression, relation, pretty) AS NULL::VARCHAR;
 CREATE MACRO pg_get_constraintdef(oid) AS NULL::VARCHAR, (oid, pretty) AS NULL::VARCHAR;
 CREATE MACRO pg_get_indexdef(oid) AS NULL::VARCHAR, (oid, position, pretty) AS NULL::VARCHAR;
-CREATE MACRO pg_get_viewdef(oid) AS NULL::VARCHAR, (oid, pretty) AS NULL::VARCHAR;
+CREATE MACRO pg_get_partkeydef(oid) AS NULL::VARCHAR;
+CREATE MACRO pg_get_ruledef(oid) AS NULL::VARCHAR, (oid, pretty) AS NULL::VARCHAR;
+CREATE MACRO pg_get_serial_sequence(relation, attribute) AS NULL::VARCHAR;
+CREATE MACRO pg_tablespace_location(oid) AS NULL::VARCHAR;
+CREATE MACRO pg_relation_size(oid) AS NULL::BIGINT;
+CREATE MACRO pg_stat_get_numscans(oid) AS NULL::BIGINT;
+CREATE MACRO col_description(oid, number) AS NULL::VARCHAR;
+-- The catalogue lists only the topics that the user may read, and SQL writes none.
+CREATE MACRO has_table_privilege(relation, privilege) AS privilege ILIKE '%select%', (who, relation, privilege) AS privilege ILIKE '%select%';
+CREATE MACRO has_any_column_privilege(relation, privilege) AS has_table_privilege(relation, privilege),
+    (who, relation, privilege) AS has_table_privilege(relation, privilege);
 CREATE MACRO pg_get_statisticsobjdef_columns(oid) AS NULL::VARCHAR;
 CREATE MACRO pg_relation_is_publishable(oid) AS false;
 CREATE MACRO pg_table_size(oid) AS NULL::BIGINT;
@@ -114,7 +134,8 @@ CREATE MACRO obj_description(oid) AS NULL::VARCHAR, (oid, catalog) AS NULL::VARC
 CREATE MACRO pg_get_keywords() AS TABLE SELECT keyword_name AS word FROM duckdb_keywords() WHERE keyword_category = 'reserved';
 -- JDBC calls it only on pg_index, which has no rows.
 CREATE MACRO _pg_expandarray(list) AS {'x': list[1], 'n': 1};
-CREATE MACRO array_upper(list, dimension) AS nullif(len(list), 0);
+CREATE MACRO array_upper(list, dimension) AS postgres_array_length_2(list, dimension);
+CREATE MACRO array_lower(list, dimension) AS CASE WHEN array_upper(list, dimension) > 0 THEN 1 END;
 
 -- No file, no network, and no way back. A statement's connection may still choose its time zone and its buffer.
 SET GLOBAL enable_external_access = false;

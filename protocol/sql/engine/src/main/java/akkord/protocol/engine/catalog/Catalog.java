@@ -1,5 +1,6 @@
 package akkord.protocol.engine.catalog;
 
+import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.engine.duckdb.DuckSession;
@@ -50,10 +51,10 @@ public final class Catalog {
 
     private final DuckSession duck;
     private final Topics topics;
-    private final String user;
+    private final String user; private final Function<TopicSnapshot, List<DuckSession.Column>> viewColumns;
     private final Set<String> created = new HashSet<>();
 
-    public Catalog(DuckSession duck, Topics topics, String user) {
+    public Catalog(DuckSession duck, Topics topics, String user, Function<TopicSnapshot, List<DuckSession.Column>> viewColumns) { this.viewColumns = viewColumns;
         this.duck = duck;
         this.topics = topics;
         this.user = user;
@@ -97,7 +98,7 @@ public final class Catalog {
                 switch (table) {
                     case "akkord_user" -> withRows(definition, 1, List.of(List.of(user)));
                     case "akkord_types" -> withRows(definition, 5, types());
-                    case "akkord_topics" -> withRows(definition, 2, topicRows());
+                    case "akkord_topics" -> withRows(definition, 3, topicRows());
                     case "akkord_columns" -> withRows(definition, 6, columns(filter));
                     default -> definition;
                 });
@@ -116,7 +117,7 @@ public final class Catalog {
 
     private List<List<?>> topicRows() {
         List<List<?>> rows = new ArrayList<>();
-        oids().forEach((topic, oid) -> rows.add(List.of(oid, topic)));
+        Set<String> views = topics.views(); oids().forEach((topic, oid) -> rows.add(List.of(oid, topic, views.contains(topic) ? topics.get(topic).view() : "")));
         return rows;
     }
 
@@ -129,8 +130,8 @@ public final class Catalog {
         wanted.forEach((name, oid) -> {
             int number = 0;
             for (DuckSession.Column column : columnsOf(name, wanted.size() == 1)) {
-                SqlType type = ResultType.of(column.type()).element();
-                rows.add(List.of(oid, ++number, column.name(), type.oid(), type.bytes(), modifier(column.type())));
+                ResultType result = ResultType.of(column.type()); SqlType type = result.element();
+                rows.add(List.of(oid, ++number, column.name(), result.isArray() ? type.arrayOid() : type.oid(), type.bytes(), modifier(column.type())));
             }
         });
         return rows;
@@ -139,20 +140,19 @@ public final class Catalog {
     private List<DuckSession.Column> columnsOf(String name, boolean isTheOnlyOne) {
         try {
             TopicSnapshot topic = topics.get(name);
-            return (isTheOnlyOne ? topic.table(ReadRange.ALL.withRecordsMax(0)) : topic.sampledTable()).columns();
+            if (!topic.view().isEmpty()) return viewColumns.apply(topic); return (isTheOnlyOne ? topic.table(ReadRange.ALL.withRecordsMax(0)) : topic.sampledTable()).columns();
         } catch (SqlFailure failure) {
             // The topic was deleted after it was listed.
             if (failure.state() == SqlState.UNDEFINED_TABLE) return List.of();
-            // The user may read the topic, but not its schema.
-            if (failure.state() == SqlState.INSUFFICIENT_PRIVILEGE)
-                return topics.get(name).withoutFields().columns();
-            throw failure;
+            if (!failure.state().code().matches("(0A|2.|42|54).*")) throw failure;
+// The user may not read the topic's schema, or its declaration or view is no longer valid.
+TopicSnapshot topic = topics.get(name); return topic.view().isEmpty() ? topic.withoutFields().columns() : List.of();
         }
     }
 
     /** PostgreSQL's {@code atttypmod}: the precision and scale of a decimal. */
     private static int modifier(String type) {
-        if (!type.startsWith("DECIMAL(")) return -1;
+        if (!type.startsWith("DECIMAL(") || !type.endsWith(")")) return -1;
         int comma = type.indexOf(',');
         int precision = Integer.parseInt(type.substring("DECIMAL(".length(), comma));
         return (precision << 16

@@ -47,7 +47,7 @@ public final class TokenDialect {
             "jsonb", "json",
             "name", "varchar",
             "unknown", "varchar",
-            "oid", "bigint");
+            "oid", "bigint", "regclass", "varchar", "regtype", "varchar");
 
     /** Casts to these only change how PostgreSQL prints an object's number. */
     private static final Set<String> OBJECT_TYPES = Set.of("regclass", "regtype", "regproc", "regnamespace", "regrole");

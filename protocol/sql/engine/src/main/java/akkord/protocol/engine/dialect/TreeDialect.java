@@ -24,7 +24,8 @@ public final class TreeDialect {
 
     private static final Map<String, String> LIKES =
             Map.of("~~", "like_escape", "!~~", "not_like_escape", "~~*", "ilike_escape", "!~~*", "not_ilike_escape");
-    private static final String UNNAMED = "?column?";
+    private static final Set<String> SCALARS_IN_FROM = Set.of("string_to_array", "parse_ident", "current_schema", "current_schemas", "current_setting", "version", "now");
+private static final String UNNAMED = "?column?";
 
     private static final Set<String> USER_NAMES = Set.of("current_user", "session_user", "current_role", "user");
 
@@ -70,7 +71,17 @@ public final class TreeDialect {
                 .forEach(TreeDialect::nameSingleColumn);
     }
 
-    /** In PostgreSQL the alias of a function with one column stands for that column. */
+    /** Turns calls of scalar functions in FROM, which DuckDB does not take there, into subqueries with one row. */
+public void selectFromScalars(ObjectNode query) {
+for (ObjectNode table : Trees.all(query, node -> Trees.isTable(node) && SCALARS_IN_FROM.contains(Trees.functionName(node.path("function"))))) {
+ObjectNode call = table.withObjectProperty("function");
+String alias = table.path("alias").asText().isEmpty() ? Trees.functionName(call) : table.path("alias").asText();
+ObjectNode subquery = duck.parse("SELECT 1 FROM (SELECT 1)").withObjectProperty("from_table").put("alias", alias);
+subquery.set("column_name_alias", table.get("column_name_alias"));
+subquery.withArray("/subquery/node/select_list").removeAll().add(call.put("alias", alias));
+table.removeAll().setAll(subquery); } }
+
+/** In PostgreSQL the alias of a function with one column stands for that column. */
     private static void elementsByAlias(ObjectNode query) {
         for (JsonNode table : Trees.all(
                 query, node -> Trees.functionName(node.path("function")).startsWith("pg_json_array_elements"))) {
@@ -153,7 +164,11 @@ public final class TreeDialect {
             case "~~", "!~~", "~~*", "!~~*" -> escapeLike(expression);
             case "concat", "concat_ws" -> expression.path("children").forEach(part -> asText((ObjectNode) part));
             case "||" -> concatenate(expression);
-            case "format" -> checkFormat(expression);
+            case "format" -> TextFormats.translate(duck, expression);
+case ">>" -> call(expression, "pg_shift_right");
+case "json_build_object", "jsonb_build_object" -> call(expression, "json_object");
+case "json_build_array", "jsonb_build_array" -> call(expression, "json_array");
+case "pg_get_viewdef" -> viewDefinition(expression);
             case "sum" -> typeSum(expression);
             // DuckDB's are bigints, whose sum is numeric and would be divided with a fraction.
             case "length", "char_length", "character_length", "octet_length", "position", "strpos" ->
@@ -199,12 +214,9 @@ public final class TreeDialect {
         like.withArrayProperty("children").add(duck.parseExpression("'\\'"));
     }
 
-    /** DuckDB's format takes braces, and would return PostgreSQL's placeholders unchanged. */
-    private static void checkFormat(ObjectNode call) {
-        if (!Trees.literal(call.at("/children/0")).orElse("").contains("{"))
-            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "format does not take PostgreSQL's placeholders")
-                    .withHint("Use concat or printf.");
-    }
+    private void viewDefinition(ObjectNode call) {
+ObjectNode lookup = duck.parseExpression("(SELECT __v.definition FROM pg_views __v JOIN (SELECT oid AS __oid, relname FROM pg_class) __c ON __c.relname = __v.viewname WHERE __oid = 1 AND __v.schemaname = 'public')");
+if (call.at("/children/0") instanceof ObjectNode oid) { ((ObjectNode) lookup.at("/subquery/node/where_clause/children/0")).set("right", oid); Trees.replace(call, lookup); } }
 
     /** Beside a string, the other operand is no array. */
     private void concatenate(ObjectNode operator) {

@@ -57,7 +57,7 @@ public final class LiveQuery {
             LiveOutput output = new LiveOutput(duck, link, plan, statement, skipped, rowBytesMax);
             if (checkpoint.getTopicId().isEmpty()) checkpoint = first(plan);
             checkpoint = checkpoint.toBuilder()
-                    .setShape(plan.shape())
+                    .setShape(plan.shape()).putAllViews(planner.views()).setHasWindows(plan.sources.stream().anyMatch(source -> source.windows().isPresent()))
                     .setHasTotals(plan.totals.isPresent())
                     .setTableKey(plan.tableKey.isPresent() ? output.lookupColumn() : "")
                     .clearColumns()

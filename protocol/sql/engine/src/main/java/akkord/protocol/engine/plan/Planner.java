@@ -1,5 +1,7 @@
 package akkord.protocol.engine.plan;
 
+import akkord.protocol.sql.SqlState;
+import java.util.HashSet;
 import akkord.protocol.engine.catalog.Catalog;
 import akkord.protocol.engine.dialect.ErrorDialect;
 import akkord.protocol.engine.dialect.Shorthands;
@@ -35,32 +37,53 @@ public final class Planner {
     private final SqlRequest request;
     private final Catalog catalog;
     private final TreeDialect dialect;
-    private final ErrorDialect errors;
+    private final ErrorDialect errors; private final Views views; private final String definedView;
 
     public Planner(DuckSession duck, Topics topics, RunStatement statement, String version) {
         this.duck = duck;
         this.topics = topics;
         request = statement.getRequest();
-        catalog = new Catalog(duck, topics, statement.getUser());
+        catalog = new Catalog(duck, topics, statement.getUser(), this::viewColumns); views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint()); definedView = statement.getDefinesView();
         dialect = new TreeDialect(duck, statement.getUser(), version);
         errors = new ErrorDialect(request.getStatement());
     }
 
     /** For the topics as they are now. */
     public Plan plan() {
-        ObjectNode query = parse();
+        if (!definedView.isEmpty()) return checkView();
+Optional<Explain> explain = Explain.parse(request.getStatement());
+if (explain.isEmpty()) return plan(parse());
+return explain.get().of(duck, plan(parse(explain.get().query())), !request.getDescribeOnly()); }
+
+private Plan checkView() {
+Plan plan = plan(views.expand(parseView(request.getStatement()), definedView));
+Set<String> names = new HashSet<>();
+for (DuckSession.Column column : plan.columns()) if (!names.add(column.name()))
+throw new SqlFailure(SqlState.AMBIGUOUS_COLUMN, "the view has two columns \"" + column.name() + "\"").withHint("Name them with AS.");
+return plan; }
+
+private List<DuckSession.Column> viewColumns(TopicSnapshot view) {
+try { ObjectNode query = views.expand(parseView(view.view()), view.name());
+return withRareColumns(() -> bind(query.deepCopy(), true)).columns();
+} catch (DuckSession.Failed failed) { throw explain(failed); } }
+
+private Plan plan(ObjectNode query) {
         dialect.fixClock(query, System.currentTimeMillis());
-        return withRareColumns(() -> bind(query.deepCopy()));
+        return withRareColumns(() -> bind(query.deepCopy(), !definedView.isEmpty()));
     }
 
     /** The statement's tree in DuckDB's dialect, with its tables not yet replaced. */
-    public ObjectNode parse() {
-        String statement =
-                Shorthands.expand(request.getStatement(), name -> topic(name).name());
-        Admission.checkStart(statement);
-        ObjectNode query = duck.parse(TokenDialect.translate(
-                request.toBuilder().setStatement(statement).build(), catalog::oid));
-        Admission.check(query);
+    public ObjectNode parse() { return parse(Shorthands.expand(request.getStatement(), name -> topic(name).name())); }
+
+/** Returns the queries of the views that the statement reads, by their names. */
+public Map<String, String> views() { return views.texts(); }
+
+private ObjectNode parse(String statement) { return views.expand(translate(request.toBuilder().setStatement(statement).build()), ""); }
+
+private ObjectNode parseView(String text) { return translate(SqlRequest.newBuilder().setStatement(text).build()); }
+
+private ObjectNode translate(SqlRequest select) { Admission.checkStart(select.getStatement());
+ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid)); dialect.selectFromScalars(query); Admission.check(query);
         dialect.translate(query);
         return query;
     }
@@ -96,7 +119,7 @@ public final class Planner {
         return errors.explain(failed, topics.columnNames());
     }
 
-    private Plan bind(ObjectNode query) {
+    private Plan bind(ObjectNode query, boolean needsOnlyColumns) { List<String> reads = new ArrayList<>();
         boolean hasParameters = Trees.any(query, node -> Trees.is(node, "PARAMETER"));
         List<TableReference> tables = TableReference.in(query);
         CatalogFilter filter = new CatalogFilter(tables);
@@ -105,7 +128,7 @@ public final class Planner {
         Map<JsonNode, TopicTable> columns = new java.util.IdentityHashMap<>();
         List<Supplier<String>> selects = new ArrayList<>();
         for (TableReference named : tables) {
-            if (!named.isWindow() && Catalog.has(named.schema(), named.name())) {
+            if (named.isCatalog()) {
                 String select = catalog.select(named.schema(), named.name(), filter);
                 selects.add(() -> select);
                 continue;
@@ -113,11 +136,11 @@ public final class Planner {
             TopicSnapshot topic = topic(named.name());
             TableReference reference = topic.keyColumn().isEmpty() || named.isWindow() ? named : named.asLatest();
             // A statement that is only described does not tell which records it will read.
-            ReadRange range = hasParameters
+            ReadRange range = hasParameters || needsOnlyColumns
                     ? ReadRange.ALL.withRecordsMax(0)
                     : new Pushdown(duck).range(reference, keyField(topic));
             TopicTable table = needsFields ? topic.table(range) : topic.withoutFields();
-            columns.put(reference.node(), table);
+            columns.put(reference.node(), table); reads.add(topic.explain(range) + (reference.isLatest() ? ", for the latest record of each key" : ""));
             selects.add(() -> select(reference, topic, table, range));
         }
         ColumnNames.resolve(duck, query, columns);
@@ -125,7 +148,7 @@ public final class Planner {
             tables.get(i).replace(duck, selects.get(i).get());
         List<String> parameterTypes = hasParameters ? typeParameters(query) : List.of();
         String sql = duck.print(query);
-        return new Plan(sql, duck.describe(sql), parameterTypes);
+        return new Plan(sql, duck.describe(sql), parameterTypes, reads);
     }
 
     private static boolean mayNeedFields(JsonNode node) {

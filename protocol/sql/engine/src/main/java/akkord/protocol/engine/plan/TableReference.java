@@ -1,5 +1,7 @@
 package akkord.protocol.engine.plan;
 
+import akkord.protocol.engine.catalog.Catalog;
+import akkord.protocol.sql.Lexer;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.sql.SqlFailure;
@@ -88,7 +90,9 @@ public record TableReference(
                 WindowCall.isWindow(node));
     }
 
-    public boolean isLatest() {
+    boolean isCatalog() { return !isWindow && Catalog.has(schema, name); }
+
+public boolean isLatest() {
         return schema.equals(LATEST);
     }
 
@@ -121,12 +125,15 @@ public record TableReference(
     }
 
     /** Puts a subquery in the table's place. */
-    public void replace(DuckSession duck, String query) {
-        ObjectNode subquery =
-                (ObjectNode) duck.parse("SELECT 1 FROM (" + query + ") AS t").path("from_table");
-        subquery.put("alias", alias);
-        subquery.set("sample", node.get("sample"));
-        subquery.set("column_name_alias", node.get("column_name_alias"));
-        node.removeAll().setAll(subquery);
-    }
+    public void replace(DuckSession duck, String query) { become(duck, "(" + query + ")"); }
+
+/** Puts a parsed subquery in the table's place. */
+void replace(DuckSession duck, ObjectNode query) { replace(duck, "SELECT 1"); node.withObjectProperty("subquery").set("node", query); }
+
+/** Adds the schema {@code public}, so that no common table expression of an enclosing query can hide the topic. */
+void qualify(DuckSession duck) { if (schema.isEmpty() && !isWindow) become(duck, "public." + Lexer.quoteName(name)); }
+
+private void become(DuckSession duck, String table) {
+ObjectNode other = (ObjectNode) duck.parse("SELECT 1 FROM " + table + " AS t").path("from_table");
+other.put("alias", alias); other.set("sample", node.get("sample")); other.set("column_name_alias", node.get("column_name_alias")); node.removeAll().setAll(other); }
 }

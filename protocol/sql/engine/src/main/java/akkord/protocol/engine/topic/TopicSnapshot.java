@@ -1,5 +1,6 @@
 package akkord.protocol.engine.topic;
 
+import akkord.protocol.sql.Lexer;
 import akkord.protocol.engine.duckdb.RowSource;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.topic.ReadRange.Span;
@@ -105,7 +106,10 @@ public final class TopicSnapshot {
         return state.getKeyColumn();
     }
 
-    public boolean hasOpenTransaction() {
+    /** Returns the query for which the topic's name stands; empty unless the topic is a view. */
+public String view() { return state.getView().strip(); }
+
+public boolean hasOpenTransaction() {
         return state.getPartitionsList().stream().anyMatch(OffsetSpan::getHasOpenTransaction);
     }
 
@@ -167,7 +171,7 @@ public final class TopicSnapshot {
     }
 
     /** The columns of the newest records and of those surveyed before. For listing many topics. */
-    public TopicTable sampledTable() {
+    public TopicTable sampledTable() { if (!declared.isBlank()) return table();
         if (count(unsurveyed) <= SAMPLE_RECORDS) surveyAll();
         else sample();
         return table();
@@ -220,7 +224,15 @@ public final class TopicSnapshot {
         return new RecordRows(table, decoder, estimate, records, counts);
     }
 
-    /** Counts that are reported with the statement's result. */
+    /** Says for EXPLAIN which records a scan of the range reads. */
+public String explain(ReadRange wanted) {
+ReadRange range = lookedUp(wanted); List<Span> part = within(spans(), range);
+return "Read " + Lexer.quoteName(name()) + ": " + part.stream().filter(span -> !span.isEmpty()).count() + " of " + part.size() + " partitions, "
++ Math.min(range.recordsMax(), count(part)) + " of " + count(spans) + " offsets"
++ (range.timesMillis().equals(Span.ALL) ? "" : ", narrowed by the time index")
++ (range.keys().isEmpty() ? "" : ", narrowed by the key index to " + range.keys().size() + (range.keys().size() == 1 ? " key" : " keys")); }
+
+/** Counts that are reported with the statement's result. */
     public Problems newProblems() {
         Problems added = new Problems(name());
         problems.add(added);

@@ -1,5 +1,7 @@
 package akkord.protocol.engine.topic;
 
+import akkord.protocol.grpc.engine.TableNames;
+import java.util.Set;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.grpc.engine.EngineSetup;
 import akkord.protocol.grpc.engine.NodeCall;
@@ -32,7 +34,7 @@ public final class Topics {
     private final Progress discovery;
     private final Progress scans;
     private final Map<String, TopicSnapshot> snapshots = new LinkedHashMap<>();
-    private @Nullable List<String> names;
+    private @Nullable TableNames names;
 
     /** @param stored the columns of a named live query's topics */
     public Topics(SessionLink link, EngineSetup setup, List<TopicColumns> stored) {
@@ -46,17 +48,12 @@ public final class Topics {
 
     /** Sorted. */
     public List<String> names() {
-        if (names == null)
-            names =
-                    link
-                            .call(NodeCall.newBuilder().setListTopics(true), ListTopicsResponse.parser())
-                            .getTopicsList()
-                            .stream()
-                            .map(TopicSummary::getName)
-                            .sorted()
-                            .toList();
-        return names;
-    }
+        return listed().getAllList().stream().sorted().toList(); }
+
+/** Returns those of the {@link #names} that are views. */
+public Set<String> views() { return Set.copyOf(listed().getViewsList()); }
+
+private TableNames listed() { if (names == null) names = link.call(NodeCall.newBuilder().setListTopics(true), TableNames.parser()); return names; }
 
     /** The topic with this name, or else the only one whose name differs from it in case. */
     public TopicSnapshot get(String name) {

@@ -1,5 +1,7 @@
 package akkord.protocol.services.sql;
 
+import akka.stream.javadsl.Sink;
+import java.util.function.Supplier;
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.engine.FromEngine;
@@ -153,7 +155,9 @@ public final class SqlService {
 
     private Source<SqlResponse, NotUsed> execute(CallerServices caller, SqlRequest request) {
         Optional<TableStatement> table = TableStatement.parse(request.getStatement());
-        if (table.isPresent()) return declare(table.get(), request, caller);
+        if (table.isPresent()) return declare(request, table.get().command(), () -> table.get().execute(context, caller));
+Optional<ViewStatement> view = ViewStatement.parse(request.getStatement());
+if (view.isPresent()) return declare(request, view.get().command(), () -> view.get().execute(context, caller, check -> run(queries, caller, check).runWith(Sink.last(), context.system())));
         Optional<LiveStatement> live =
                 LiveStatement.parse(request.getStatement(), settings.live().lateness());
         if (live.isEmpty())
@@ -169,17 +173,16 @@ public final class SqlService {
                 .map(FromEngine::getResponse);
     }
 
-    private Source<SqlResponse, NotUsed> declare(TableStatement table, SqlRequest request, CallerServices caller) {
+    private Source<SqlResponse, NotUsed> declare(SqlRequest request, String command, Supplier<CompletionStage<?>> change) {
         List<SqlResponse> done = List.of(
                 SqlResponse.newBuilder()
                         .setColumns(SqlColumns.getDefaultInstance())
                         .build(),
                 SqlResponse.newBuilder()
-                        .setDone(SqlDone.newBuilder().setCommand(table.command()))
+                        .setDone(SqlDone.newBuilder().setCommand(command))
                         .build());
         if (request.getDescribeOnly()) return Source.from(done);
-        return Source.lazyCompletionStage(() -> CompletableFuture.completedFuture(table)
-                        .thenCompose(statement -> statement.execute(context, caller))
+        return Source.lazyCompletionStage(() -> CompletableFuture.completedFuture(command).thenCompose(begun -> change.get())
                         .handle((result, failure) ->
                                 failure == null ? done : List.of(SqlErrors.response(SqlErrors.of(failure)))))
                 .mapConcat(responses -> responses);

@@ -30,9 +30,7 @@ record TableStatement(String topic, String columns, boolean replaces, boolean is
         boolean replaces = !drops && in.accept("create", "or", "replace", "table");
         if (!drops && !replaces && !in.accept("create", "table")) return Optional.empty();
         boolean isOptional = drops ? in.accept("if", "exists") : in.accept("if", "not", "exists");
-        in.accept("public", ".");
-        StringBuilder topic = new StringBuilder(in.name());
-        while (in.accept(".")) topic.append('.').append(in.name());
+        String topic = topicName(in);
         String columns = "";
         if (!drops) {
             int inside = in.closing(0) - 1;
@@ -42,10 +40,13 @@ record TableStatement(String topic, String columns, boolean replaces, boolean is
             in.expect(")");
         }
         in.expectEnd();
-        return Optional.of(new TableStatement(topic.toString(), columns, replaces, isOptional));
+        return Optional.of(new TableStatement(topic, columns, replaces, isOptional));
     }
 
-    String command() {
+    /** Consumes a topic's name, which may have dots. */
+static String topicName(Tokens in) { in.accept("public", "."); StringBuilder topic = new StringBuilder(in.name()); while (in.accept(".")) topic.append('.').append(in.name()); return topic.toString(); }
+
+String command() {
         return columns.isEmpty() ? "DROP TABLE" : "CREATE TABLE";
     }
 
@@ -53,7 +54,7 @@ record TableStatement(String topic, String columns, boolean replaces, boolean is
     CompletionStage<?> execute(SqlContext context, CallerServices caller) {
         context.rights(caller.caller()).require(Operation.DESCRIBE, Resource.topic(topic));
         Optional<TopicImage> existing = context.metadata().image().topic(topic);
-        boolean isDeclared = existing.filter(image -> SqlTableSettings.isNamedIn(image.config()))
+        if (existing.filter(ViewStatement::isView).isPresent()) throw new SqlFailure(SqlState.WRONG_OBJECT_TYPE, "\"" + topic + "\" is a view, not a table"); boolean isDeclared = existing.filter(image -> SqlTableSettings.isNamedIn(image.config()))
                 .isPresent();
         boolean drops = columns.isEmpty();
         if (drops != isDeclared && !replaces) {

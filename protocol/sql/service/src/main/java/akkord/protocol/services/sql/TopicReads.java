@@ -1,5 +1,6 @@
 package akkord.protocol.services.sql;
 
+import akkord.protocol.grpc.engine.TableNames;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorSystem;
@@ -134,13 +135,10 @@ final class TopicReads implements EngineCalls {
         return query;
     }
 
-    private ListTopicsResponse readableTopics() {
-        ListTopicsResponse.Builder list = ListTopicsResponse.newBuilder();
-        for (TopicImage topic : context.metadata().image().topics().values())
-            if (!InternalTopics.includes(topic) && rights.allows(Operation.READ, Resource.topic(topic.name())))
-                list.addTopics(TopicSummary.newBuilder().setName(topic.name()));
-        return list.build();
-    }
+    private TableNames readableTopics() { TableNames.Builder names = TableNames.newBuilder();
+for (TopicImage topic : context.metadata().image().topics().values()) {
+if (InternalTopics.includes(topic) || !rights.allows(Operation.READ, Resource.topic(topic.name()))) continue;
+names.addAll(topic.name()); if (ViewStatement.isView(topic)) names.addViews(topic.name()); } return names.build(); }
 
     /** Checks the right first, so that the error does not reveal whether the topic exists. */
     private CompletionStage<TopicState> describe(String name) {
@@ -164,7 +162,7 @@ final class TopicReads implements EngineCalls {
             SchemaValidation validation = SchemaValidation.of(topic.config());
             state.setDeclaredColumns(topic.config().getOrDefault(SqlTableSettings.COLUMNS, ""))
                     .setKeyColumn(topic.config().getOrDefault(SqlTableSettings.KEY, ""))
-                    .setRequiresJsonSchema(
+                    .setView(topic.config().getOrDefault(SqlTableSettings.VIEW, "")).setRequiresJsonSchema(
                             validation != null && validation.values().level() == SchemaValidation.Level.JSON);
             for (TopicPartition partition : partitions) {
                 TopicCalls.Bounds span = Objects.requireNonNull(bounds.get(partition));

@@ -1,5 +1,7 @@
 package akkord.protocol.services.sql.live;
 
+import akkord.protocol.services.sql.process.SqlErrors;
+import akkord.protocol.config.SqlTableSettings;
 import static akkord.protocol.services.sql.live.LiveStore.await;
 
 import akka.stream.javadsl.Sink;
@@ -112,7 +114,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
             definition
                     .setVersion(before.getVersion() + 1)
                     .setStart(before.getStart().toBuilder()
-                            .setTableKey(start.getTableKey())
+                            .setTableKey(start.getTableKey()).clearViews().putAllViews(start.getViewsMap())
                             .clearColumns()
                             .addAllColumns(start.getColumnsList()));
         }
@@ -212,7 +214,8 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
                 .toList();
         for (String topic : written) {
             context.rights().apply(caller.caller()).require(Operation.WRITE, Resource.topic(topic));
-            InternalTopics.checkChange(context.metadata().image(), topic, null);
+            InternalTopics.checkChange(context.metadata().image(), topic, null); if (context.metadata().image().topic(topic).filter(image -> image.config().containsKey(SqlTableSettings.VIEW)).isPresent())
+throw new SqlFailure(SqlState.WRONG_OBJECT_TYPE, "a live query cannot write into the view \"" + topic + "\"");
         }
         LiveTarget target = new LiveTopics(context).target(name, definition.build());
         TargetTopic errors = target.getErrors();
@@ -235,10 +238,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
                 .apply(caller, run)
                 .filter(each -> !each.getResponse().hasProgress())
                 .runWith(Sink.seq(), context.system()))) {
-            SqlError error = output.getResponse().getError();
-            if (output.getResponse().hasError())
-                throw new SqlFailure(
-                        SqlState.of(error.getSqlstate()), error.getMessage(), error.getHint(), error.getPosition());
+            if (output.getResponse().hasError()) throw SqlErrors.of(output.getResponse().getError());
             if (output.getResponse().hasColumns())
                 checkColumns(output.getResponse().getColumns().getColumnsList());
             if (output.hasCheckpoint()) start = output.getCheckpoint();

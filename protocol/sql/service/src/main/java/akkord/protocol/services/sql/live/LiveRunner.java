@@ -1,5 +1,6 @@
 package akkord.protocol.services.sql.live;
 
+import akkord.protocol.services.sql.process.SqlErrors;
 import static akkord.protocol.services.sql.live.LiveStore.await;
 
 import akka.stream.Attributes;
@@ -112,7 +113,7 @@ final class LiveRunner {
                                 ? stored.getCheckpoint()
                                 : definition.getStart());
         if (stored != null && stored.getVersion() != definition.getVersion())
-            status.getCheckpointBuilder()
+            status.getCheckpointBuilder().clearViews().putAllViews(definition.getStart().getViewsMap())
                     .clearColumns()
                     .addAllColumns(definition.getStart().getColumnsList());
         commit(writer, status.setVersion(definition.getVersion()).setError(error));
@@ -153,9 +154,7 @@ final class LiveRunner {
             requireOwner(definition);
             SqlResponse response = output.getResponse();
             if (response.hasError())
-                throw new SqlFailure(
-                        SqlState.of(response.getError().getSqlstate()),
-                        response.getError().getMessage());
+                throw SqlErrors.of(response.getError());
             if (response.hasDone()) return;
             if (output.hasWrite()) write(writer, definition, output.getWrite());
             if (output.hasCheckpoint()) {
