@@ -91,7 +91,8 @@ assertThat(Rows.of(sql, "SELECT _value FROM above")).containsExactly("{}"); }
                 avro.formatted(
                         "{'name':'total','aliases':['amount'],'type':'long'},{'name':'currency','type':'string','default':'EUR'}"),
                 "{'total':20,'currency':'CHF'}");
-        assertThat(Rows.of(sql, "SELECT total, currency FROM payments")).containsExactly("10|EUR", "20|CHF");
+        assertThat(Rows.of(sql, "SELECT total, currency FROM payments")).containsExactly("10|EUR", "20|CHF"); assertThat(Rows.of(sql, "SELECT coalesce(total, amount) FROM payments")).containsExactly("10", "20");
+assertThat(Rows.warnings(sql, "SELECT amount FROM payments")).singleElement().asString().contains("renamed");
 
         String proto = "syntax = 'proto3'; message Refund { %s }";
         produce("refunds", "1.proto", proto.formatted("int32 amount = 1;"), "{'amount':10}");

@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
 /** Calls each function, operator and cast that PostgreSQL has for the usual types with odd arguments, in PostgreSQL and in Akkord. */
 final class OddArguments {
     private static final int CALLS_EACH = 60;
-    private static final Map<String, List<String>> VALUES = Map.of(
+    private static final Map<String, List<String>> SCALARS = Map.of(
             "text",
                     List.of(
                             "", "a", "a_b", "a\\_b", "%", " a b ", "a,b,,c", "a\nb", "a.b", "ab", "12", "1.5", "Ab",
-                            "day", "UTC"),
+                            "day", "UTC", "a'b"),
             "integer", List.of("0", "1", "-1", "2", "3", "-7", "100"),
             "bigint", List.of("0", "1", "-3", "10", "9007199254740993"),
             "double precision", List.of("0", "1", "-1", "0.25", "-2.75", "1e20", "1e-7"),
@@ -34,17 +34,27 @@ final class OddArguments {
                     List.of("2024-02-29 23:59:59.999+00", "1969-12-31 12:00:00+00", "2026-03-29 00:30:00+00"),
             "interval", List.of("1 day", "1 month", "90 minutes"),
             "json", List.of("{\"a\":{\"b\":1.50},\"\":null,\"12\":\"x\"}", "[1,\"a\",null,[]]", "\"a\"", "null"));
-    /** Each row has an expression with $1, $2 and so on, and the types of those. Functions behind operators are left out. */
+    private static final Map<String, List<String>> VALUES = com.google.common.collect.ImmutableMap.<String, List<String>>builder().putAll(SCALARS)
+.put("numeric", List.of("0", "1", "-1", "0.5", "2.5", "-2.75", "1234.5678"))
+.put("time without time zone", List.of("00:00:00", "12:30:00.5", "23:59:59"))
+.put("integer[]", List.of("{}", "{1}", "{3,1,1}", "{2,NULL}"))
+.build();
+
+/** Each row has an expression with $1, $2 and so on, and the types of those. Functions behind operators are left out. */
     private static final String SIGNATURES = """
   SELECT quote_ident(proname) || '(' || (SELECT string_agg('$' || n, ', ') FROM generate_series(1, pronargs) n) || ')', oidvectortypes(proargtypes)
   FROM pg_proc p WHERE prokind = 'f' AND provolatile <> 'v' AND NOT proretset AND pronargs > 0 AND pronamespace = 11
       AND proname !~ '^(pg_|has_|ts|to_ts|to_reg|hash|int|float|bool|text|bt|in_range|timestamp|date_[^pbt]|xml|cash)|_(send|larger|smaller|description)$'
       AND (proname !~ '_' AND length(proname) < 4 OR NOT EXISTS (SELECT FROM pg_operator WHERE oprcode = p.oid))
   UNION SELECT '$1 ' || oprname || ' $2', format_type(oprleft, NULL) || ', ' || format_type(oprright, NULL) FROM pg_operator
-      WHERE oprleft <> 0 AND oprname NOT IN ('<', '<=', '>=', '<>', '=')
+      WHERE oprleft <> 0 AND oprname NOT IN ('<', '<=', '>=', '<>')
   UNION SELECT '$1::' || b, a FROM unnest('{text,integer,double precision,boolean,date,interval}'::text[]) a,
       unnest('{text,varchar(2),integer,boolean,date}'::text[]) b
-  UNION VALUES ('$1 SIMILAR TO $p$a_b|%.%$p$', 'text'), ('(ARRAY[1, 2, 3])[$1]', 'integer'), ('concat($1, $2)', 'text, double precision'),
+  UNION SELECT '(SELECT ' || proname || '(x) FROM (VALUES ($1), ($2), ($3)) v(x))', concat_ws(', ', t, t, t)
+              FROM pg_proc, oidvectortypes(proargtypes) t WHERE prokind = 'a' AND pronargs = 1 AND proname !~ '^(min|max|mode|array_agg)$' AND t IN ('integer', 'boolean', 'interval')
+            UNION VALUES ('greatest($1, $2)', 'integer, numeric'), ('format($p$%s %L$p$, $1, $2)', 'boolean, text'), ('$1::text', 'numeric'), ('$1::text', 'integer[]'),
+              ('$1 = ANY ($2)', 'integer, integer[]'), ('$1 <> ALL ($2)', 'integer, integer[]'), ('$1::integer', 'numeric'),
+              ('$1 SIMILAR TO $p$a_b|%.%$p$', 'text'), ('(ARRAY[1, 2, 3])[$1]', 'integer'), ('concat($1, $2)', 'text, double precision'),
       ('array_length(string_to_array($1, '',''), $2)', 'text, integer'), ('extract(milliseconds FROM $1)', 'timestamp with time zone')
   ORDER BY 1, 2""";
 
@@ -77,7 +87,7 @@ final class OddArguments {
         for (String signature : Rows.of(oracle, SIGNATURES)) {
             String expression = signature.substring(0, signature.lastIndexOf('|'));
             List<String> types =
-                    List.of(signature.substring(signature.lastIndexOf('|') + 1).split(", "));
+                    List.of(signature.substring(signature.lastIndexOf('|') + 1).replaceAll("any(compatible)?array", "integer[]").replaceAll("any(element|compatible|nonarray)", "integer").split(", "));
             if (VALUES.keySet().containsAll(types))
                 compare(expression, types).ifPresent(found -> differences.putIfAbsent(expression, found));
         }

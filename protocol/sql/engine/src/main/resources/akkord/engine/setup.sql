@@ -32,11 +32,11 @@ CREATE MACRO json_array_elements(document) AS CAST(unnest(pg_json_elements(docum
 CREATE MACRO jsonb_array_elements(document) AS json_array_elements(document);
 CREATE MACRO json_array_elements_text(document) AS akkord_json_text(unnest(pg_json_elements(document)), '');
 CREATE MACRO jsonb_array_elements_text(document) AS json_array_elements_text(document);
-CREATE MACRO pg_json_array_elements(document) AS TABLE SELECT json_array_elements(document) AS value;
-CREATE MACRO pg_json_array_elements_text(document) AS TABLE SELECT json_array_elements_text(document) AS value;
+CREATE MACRO pg_json_array_elements(document) AS CAST(pg_json_elements(document) AS JSON[]);
+CREATE MACRO pg_json_array_elements_text(document) AS list_transform(pg_json_elements(document), lambda element: akkord_json_text(element, ''));
 CREATE MACRO pg_json_each(document) AS TABLE SELECT * REPLACE (
     coalesce(pg_json_member(document, key), pg_json_member(document, TRY_CAST(key AS BIGINT)), value) AS value) FROM json_each(document);
-CREATE MACRO div(dividend, divisor) AS CAST(trunc(dividend / divisor) AS HUGEINT);
+CREATE MACRO div(dividend, divisor) AS CAST(trunc(dividend / divisor) AS BIGINT);
 
 -- Each postgres_NAME_N replaces the calls of NAME with N arguments, which DuckDB would answer otherwise than PostgreSQL.
 CREATE MACRO pg_substring(text, start, count) AS CASE WHEN count < 0 THEN error('negative substring length not allowed')
@@ -100,7 +100,7 @@ CREATE MACRO current_schemas(implicit) AS CASE WHEN implicit THEN ['pg_catalog',
 CREATE MACRO current_setting(name) AS CASE lower(name)
     WHEN 'server_version' THEN '15.0' WHEN 'server_version_num' THEN '150000' WHEN 'server_encoding' THEN 'UTF8'
     WHEN 'client_encoding' THEN 'UTF8' WHEN 'standard_conforming_strings' THEN 'on' WHEN 'search_path' THEN 'public'
-    WHEN 'max_index_keys' THEN '32' WHEN 'timezone' THEN system.main.current_setting('TimeZone')
+    WHEN 'max_index_keys' THEN '32' WHEN 'default_table_access_method' THEN 'heap' WHEN 'timezone' THEN system.main.current_setting('TimeZone')
     ELSE error('unrecognized configuration parameter "' || name || '"') END;
 CREATE MACRO pg_table_is_visible(oid) AS oid % 2 = 0;
 CREATE MACRO pg_encoding_to_char(encoding) AS 'UTF8';

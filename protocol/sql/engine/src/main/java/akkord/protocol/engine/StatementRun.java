@@ -46,7 +46,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
             link.onCancel(duck::interrupt);
             Planner planner = new Planner(duck, topics, statement, setup.getVersion());
             try {
-                if (!statement.hasLive()) return query(duck, topics, planner.plan());
+                if (!statement.hasLive()) return query(duck, planner);
                 new LiveQuery(duck, link, planner, statement, setup.getRowBytesMax()).run();
                 return 0;
             } catch (DuckSession.Failed failed) {
@@ -55,7 +55,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
         }
     }
 
-    private long query(DuckSession duck, Topics topics, Plan plan) {
+    private long query(DuckSession duck, Planner planner) { Plan plan = planner.plan();
         ResultRows result = new ResultRows(plan.columns(), setup.getRowBytesMax());
         link.respond(SqlResponse.newBuilder()
                 .setColumns(SqlColumns.newBuilder()
@@ -64,7 +64,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
         if (statement.getRequest().getDescribeOnly()) return 0;
         long rows = result.read(
                 duck, plan.sql(), batch -> link.respond(SqlResponse.newBuilder().setRows(batch)));
-        Stream.concat(topics.notices().stream(), duck.takeNotices().stream())
+        Stream.concat(planner.notices().stream(), duck.takeNotices().stream())
                 .forEach(notice -> link.respond(SqlResponse.newBuilder().setNotice(notice)));
         return rows;
     }

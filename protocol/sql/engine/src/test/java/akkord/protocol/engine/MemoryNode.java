@@ -1,5 +1,7 @@
 package akkord.protocol.engine;
 
+import akkord.protocol.schemas.SchemaLimits;
+import akkord.protocol.grpc.engine.SchemaRequest;
 import java.util.function.Predicate;
 import akkord.protocol.engine.duckdb.Database;
 import java.util.ArrayList;
@@ -49,6 +51,8 @@ private static final int FETCH_RECORDS_MAX = 50;
 
 private final Map<String, List<FetchedRecord>> logs = new HashMap<>();
 private final Map<String, TopicState.Builder> states = new HashMap<>();
+/** The Avro schema with the id 1; empty if the user may not read it. */
+String schema = "";
 /** The notices of the last statement. */
 final List<String> notices = new ArrayList<>();
 /** The number of records that the last statement's queries have returned. */
@@ -107,7 +111,7 @@ if (response.hasError()) throw new SqlFailure(SqlState.of(response.getError().ge
 if (response.hasNotice()) notices.add(response.getNotice().getMessage());
 isCancelled = !observer.test(output);
 ToEngine.Builder reply = ToEngine.newBuilder().setCancel(isCancelled);
-if (output.hasCall()) reply.setResult(answer(output.getCall()).setId(output.getCall().getId()));
+if (output.hasCall() && !isCancelled) reply.setResult(answer(output.getCall()).setId(output.getCall().getId()));
 link.received(reply.build()); } }
 
 private CallResult.Builder answer(NodeCall call) {
@@ -117,8 +121,13 @@ case LIST_TOPICS -> result(TableNames.newBuilder().addAllAll(states.keySet()).ad
 case DESCRIBE_TOPIC -> describe(call.getDescribeTopic());
 case QUERY -> result(query(call.getQuery()));
 case FETCH -> result(fetch(call.getFetch()));
-case SCHEMA -> result(SchemaText.newBuilder());
+case SCHEMA -> schema(call.getSchema());
 default -> CallResult.newBuilder().setEnd(true); }; }
+
+private CallResult.Builder schema(SchemaRequest request) {
+if (request.getId() != 1) return result(SchemaText.newBuilder());
+if (schema.isEmpty()) return CallResult.newBuilder().setFailure(Failure.newBuilder().setCode(Status.Code.PERMISSION_DENIED.value()));
+return result(SchemaText.newBuilder().setId(1).setType("AVRO").setText(schema.replace('\'', '"')).setLimits(com.typesafe.config.ConfigFactory.defaultReference().withOnlyPath(SchemaLimits.PATH).root().render())); }
 
 private CallResult.Builder describe(String name) {
 if (!states.containsKey(name)) return CallResult.newBuilder().setFailure(Failure.newBuilder().setCode(Status.Code.NOT_FOUND.value()));

@@ -1,5 +1,8 @@
 package akkord.protocol.engine;
 
+import com.google.protobuf.ByteString;
+import akkord.protocol.grpc.v1.NewRecord;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,4 +45,26 @@ assertThat(node.rows("SELECT n, e->>'sku', i FROM orders LEFT JOIN json_array_el
 
 @Test void formatTakesPostgresPlaceholders() {
 assertThat(node.rows("SELECT format('%s%% %I %L %1$s', n, 'a b', NULL), format('{}!', n) FROM orders WHERE n = 5")).containsExactly("5% \"a b\" NULL 5|5!"); }
+
+@Test void aStrayFirstValueDoesNotDecideTheTypeAndNoLaterValuesChangeIt() {
+node.write("t", "{'v':'test'}"); node.write("t", Collections.nCopies(99, "{'v':1}").toArray(String[]::new));
+assertThat(node.rows("SELECT sum(v) FROM t")).containsExactly("99");
+
+node.write("t", Collections.nCopies(5000, "{'v':'broken'}").toArray(String[]::new));
+assertThat(node.rows("SELECT sum(v) FROM t")).containsExactly("99"); }
+
+@Test void aQuotientIsAnIntegerWhereNoOtherNumberIsValid() {
+assertThat(node.rows("SELECT repeat('x', n / 2) FROM orders")).containsExactly("xx", "xxxx");
+assertThat(node.notices).singleElement().asString().contains("div(a, b)");
+assertThat(node.rows("SELECT repeat('x', div(n, 2)), n / 2 FROM orders")).containsExactly("xx|2.5", "xxxx|4"); }
+
+@Test void theCatalogueHidesTheFieldsOfASchemaThatTheUserMayNotRead() {
+node.schema = "{'type':'record','name':'Pay','fields':[{'name':'salary','type':'int'}]}";
+node.append("pay", NewRecord.newBuilder().setValue(ByteString.fromHex("000000000102")).build());
+assertThat(node.rows("DESCRIBE pay")).contains("salary|bigint");
+
+node.schema = "";
+
+assertThat(node.rows("DESCRIBE pay")).hasSize(6).allMatch(column -> column.startsWith("_"));
+assertThat(node.rows("SELECT column_name FROM information_schema.columns")).contains("items").doesNotContain("salary"); }
 }

@@ -177,18 +177,22 @@ public final class TokenDialect {
     }
 
     private boolean objectCast() {
+Optional<String> relation = in.peek(0).is("cast") && in.peek(3).is("as") && in.peek(4).is("regclass") && in.peek(5).is(")") ? untypedText(in.peek(2)) : Optional.empty();
+if (relation.isPresent()) { out.append(oid(relation.get())).append(' '); in.take(6); return true; }
         Optional<String> literal = untypedText(in.peek(0));
         int cast = literal.isPresent() ? 1 : 0;
         int type = cast + (in.peek(cast + 1).is("pg_catalog") ? 3 : 1);
         if (!in.peek(cast).is("::") || !OBJECT_TYPES.contains(in.peek(type).name())) return false;
         if (literal.isPresent() && !in.peek(type).is("regclass")) return false;
         literal.ifPresent(
-                name -> out.append(name.matches("\\d+") ? name : Long.toString(relationOid.applyAsLong(name))));
+                name -> out.append(oid(name)));
         in.take(type + 1);
         return true;
     }
 
-    /** {@code = ANY ('{1,2}')} becomes IN, whose literals take the type of the left side. */
+    private String oid(String relation) { return relation.matches("\\d+") ? relation : Long.toString(relationOid.applyAsLong(relation)); }
+
+/** {@code = ANY ('{1,2}')} becomes IN, whose literals take the type of the left side. */
     private boolean anyOfLiteral() {
         boolean isAny = in.peek(0).is("=") && in.peek(1).is("any");
         boolean isNone = in.peek(0).isAny("<>", "!=") && in.peek(1).is("all");

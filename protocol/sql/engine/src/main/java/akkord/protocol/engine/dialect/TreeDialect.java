@@ -64,7 +64,7 @@ private static final String UNNAMED = "?column?";
                 name((ObjectNode) item, UNNAMED);
         for (JsonNode call : Trees.all(query, node -> Set.of("round", "trunc").contains(Trees.functionName(node))))
             rounded.add(call.at("/children/0"));
-        Trees.all(query, node -> Trees.isTable(node) && node.has("function")).forEach(TreeDialect::jsonTable);
+        Trees.all(query, node -> Trees.isTable(node) && node.has("function")).forEach(this::jsonTable);
         Trees.all(query, node -> node.has("class")).forEach(this::translateExpression);
         elementsByAlias(query);
         Trees.all(query, node -> Trees.isTable(node) && Trees.type(node).equals("TABLE_FUNCTION"))
@@ -84,7 +84,7 @@ table.removeAll().setAll(subquery); } }
 /** In PostgreSQL the alias of a function with one column stands for that column. */
     private static void elementsByAlias(ObjectNode query) {
         for (JsonNode table : Trees.all(
-                query, node -> Trees.functionName(node.path("function")).startsWith("pg_json_array_elements"))) {
+                query, node -> Trees.functionName(node.at("/function/children/0")).startsWith("pg_json_array_elements"))) {
             List<String> alias = List.of(table.path("alias").asText());
             for (ObjectNode column : Trees.all(
                     query,
@@ -132,12 +132,12 @@ table.removeAll().setAll(subquery); } }
     }
 
     /** In FROM, {@code json_array_elements} has the column {@code value}. */
-    private static void jsonTable(ObjectNode table) {
+    private void jsonTable(ObjectNode table) {
         String function = Trees.functionName(table.path("function")).replace("jsonb_", "json_");
         if (function.equals("json_each") && table.at("/function/children").size() == 1)
             call((ObjectNode) table.path("function"), "pg_json_each");
         if (!function.startsWith("json_array_elements")) return;
-        call((ObjectNode) table.path("function"), "pg_" + function);
+        call((ObjectNode) table.path("function"), "pg_" + function); wrap((ObjectNode) table.path("function"), "unnest"); if (table.path("column_name_alias").isEmpty()) table.putArray("column_name_alias").add("value");
         if (table.path("alias").asText().isEmpty()) table.put("alias", function);
     }
 
@@ -168,7 +168,8 @@ table.removeAll().setAll(subquery); } }
 case ">>" -> call(expression, "pg_shift_right");
 case "json_build_object", "jsonb_build_object" -> call(expression, "json_object");
 case "json_build_array", "jsonb_build_array" -> call(expression, "json_array");
-case "pg_get_viewdef" -> viewDefinition(expression);
+case "pg_get_viewdef" -> lookUp(expression, "(SELECT oid, definition FROM pg_views JOIN pg_class ON relname = viewname WHERE schemaname = 'public')");
+case "to_regtype" -> lookUp(expression, "(SELECT DISTINCT unnest([typname, format_type(oid, -1)]), oid FROM pg_type)");
             case "sum" -> typeSum(expression);
             // DuckDB's are bigints, whose sum is numeric and would be divided with a fraction.
             case "length", "char_length", "character_length", "octet_length", "position", "strpos" ->
@@ -214,9 +215,11 @@ case "pg_get_viewdef" -> viewDefinition(expression);
         like.withArrayProperty("children").add(duck.parseExpression("'\\'"));
     }
 
-    private void viewDefinition(ObjectNode call) {
-ObjectNode lookup = duck.parseExpression("(SELECT __v.definition FROM pg_views __v JOIN (SELECT oid AS __oid, relname FROM pg_class) __c ON __c.relname = __v.viewname WHERE __oid = 1 AND __v.schemaname = 'public')");
-if (call.at("/children/0") instanceof ObjectNode oid) { ((ObjectNode) lookup.at("/subquery/node/where_clause/children/0")).set("right", oid); Trees.replace(call, lookup); } }
+    /** Replaces a call by a lookup of its first argument. @param pairs a subquery of the catalogue that gives arguments and results */
+private void lookUp(ObjectNode call, String pairs) {
+if (!(call.at("/children/0") instanceof ObjectNode argument)) return;
+ObjectNode lookup = duck.parseExpression("(SELECT __result FROM " + pairs + " AS __pairs(__argument, __result) WHERE __argument = 1)");
+lookup.withObject("/subquery/node/where_clause").set("right", argument); Trees.replace(call, lookup); }
 
     /** Beside a string, the other operand is no array. */
     private void concatenate(ObjectNode operator) {

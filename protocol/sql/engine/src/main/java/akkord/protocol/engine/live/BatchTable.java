@@ -1,5 +1,6 @@
 package akkord.protocol.engine.live;
 
+import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.engine.topic.RecordCursor;
@@ -19,8 +20,9 @@ final class BatchTable {
     static final class ColumnsChanged extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        ColumnsChanged() {
-            super(null, null, false, false);
+        final transient FieldSurvey survey;
+
+ColumnsChanged(FieldSurvey survey) { super(null, null, false, false); this.survey = survey;
         }
     }
 
@@ -63,9 +65,8 @@ final class BatchTable {
         duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS " + select);
         batch = List.of();
         if (problems.records() == 0 && !topic.survey().hasPlaceholderColumn()) return problems;
-        for (PartitionRecords partition : records)
-            partition.getRecordsList().forEach(record -> topic.survey().widen(partition.getPartition(), record));
-        if (!topic.table().equals(table)) throw new ColumnsChanged();
+        topic.survey().widen(records);
+        if (!topic.table().equals(table)) throw new ColumnsChanged(topic.survey());
         return problems;
     }
 

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.live;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.grpc.engine.NodeCall;
 import akkord.protocol.grpc.engine.OffsetSpan;
@@ -27,6 +28,9 @@ final class Feed {
     private static final int BATCH_BYTES = 2 << 20;
 
     static final int BATCH_MILLIS = 200;
+private static final int BATCH_BYTES_MIN = 64 << 10;
+/** The process's queries that do not wait for input. Their batches share a part of the heap. */
+static final AtomicInteger BUSY_QUERIES = new AtomicInteger();
 
     private final SessionLink link;
     private final String topic;
@@ -138,12 +142,12 @@ final class Feed {
                         feed.from(partition, Start.newBuilder().setOffset(feed.positions.get(partition))),
                         (a, b) -> a.getStart().getOffset() < b.getStart().getOffset() ? a : b);
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setMaxWaitMs((int) millis);
-        partitions.values().forEach(request::addPartitions);
+        partitions.values().forEach(request::addPartitions); BUSY_QUERIES.decrementAndGet();
         try {
             link.call(NodeCall.newBuilder().setFetch(request), FetchResponse.parser());
         } catch (SqlFailure failure) {
             link.pause(BATCH_MILLIS);
-        }
+        } finally { BUSY_QUERIES.incrementAndGet(); }
     }
 
     /** Moves each position back to the first record with this timestamp or a later one. */
@@ -164,9 +168,9 @@ final class Feed {
     }
 
     private List<PartitionRecords> fetch(IntToLongFunction limit, IntToLongFunction order, int waitMillis) {
-        FetchRequest.Builder request = FetchRequest.newBuilder()
-                .setMaxBytes(BATCH_BYTES)
-                .setMinBytes(BATCH_BYTES)
+long share = Runtime.getRuntime().maxMemory() / 32 / Math.max(1, BUSY_QUERIES.get());
+int bytes = (int) Math.max(BATCH_BYTES_MIN, Math.min(BATCH_BYTES, share));
+FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(bytes).setMinBytes(bytes)
                 .setMaxWaitMs(waitMillis);
         int first = turn = (turn + 1) % positions.size();
         IntStream.range(0, positions.size())

@@ -15,8 +15,7 @@ import java.util.function.Predicate;
 /** The latest value of each key of a topic, in a temporary table that follows the topic. */
 final class LatestTable {
     private static final Set<String> ORDERING = Set.of("_partition", "_offset", "_timestamp", "_key", "__tombstone");
-    /** DuckDB does not free deleted rows of a temporary table, so the table is copied after so many. */
-    private static final long DELETED_MAX = 100_000;
+    
     /** Changes are applied at the end of the topic, or when there are so many. */
     private static final long CHANGES_MAX = 4_000_000;
 
@@ -120,9 +119,7 @@ final class LatestTable {
                 + " ANTI JOIN __repeated USING (_key) WHERE _key IS NOT NULL AND NOT __tombstone UNION ALL ("
                 + TopicTable.latest("FROM " + changes + " SEMI JOIN __repeated USING (_key)") + ")");
         clearChanges();
-        if (deleted < DELETED_MAX) return;
-        duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS FROM " + name);
-        deleted = 0;
+        deleted = duck.reclaim(name, deleted);
     }
 
     private void clear() {

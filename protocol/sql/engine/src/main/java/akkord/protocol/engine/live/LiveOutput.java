@@ -1,5 +1,6 @@
 package akkord.protocol.engine.live;
 
+import java.util.stream.Collectors;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.ResultRows;
 import akkord.protocol.engine.link.SessionLink;
@@ -45,7 +46,7 @@ final class LiveOutput {
     private final Optional<ResultRecords> records;
     private final int key;
     private Problems counts = new Problems("");
-    private long written;
+    private long written; private long deleted;
 
     LiveOutput(
             DuckSession duck,
@@ -162,8 +163,13 @@ final class LiveOutput {
                         + ")");
     }
 
-    /** Writes the rows of a table that have changed, and tombstones for those that are gone. @param commit ends a transaction */
-    void table(Problems problems, Runnable commit) {
+    /**
+ * Writes the rows of a table that have changed, and tombstones for those that are gone.
+ *
+ * @param groups a query for the keys of the groups that were computed; empty if all were
+ * @param commit ends a transaction
+ */
+void table(Problems problems, Optional<String> groups, Runnable commit) {
         List<String> keys = plan.tableKey.orElseThrow().stream()
                 .map(i -> (SqlType.elementOf(columns.get(i).getType())
                                 .orElseThrow()
@@ -178,7 +184,9 @@ final class LiveOutput {
                         : "CAST(to_json([" + String.join(", ", keys) + "]) AS VARCHAR)";
         duck.execute("CREATE OR REPLACE TEMP TABLE __now AS SELECT *, " + keyText
                 + " AS __key, left(md5(CAST(r AS VARCHAR)), 16) AS __digest FROM " + ResultTable.NAME + " r");
-        String repeated = duck.value("SELECT __key FROM __now GROUP BY 1 HAVING count(*) > 1 LIMIT 1");
+        String keyNames = plan.tableKey.orElseThrow().stream().map(i -> "c" + i).collect(Collectors.joining(", "));
+String before = "FROM __written" + groups.map(query -> " WHERE __key IN (SELECT " + keyText + " FROM (" + query + ") g(" + keyNames + "))").orElse("");
+String repeated = duck.value("SELECT __key FROM __now GROUP BY 1 HAVING count(*) > 1 LIMIT 1");
         if (repeated != null)
             throw new SqlFailure(
                     SqlState.CARDINALITY_VIOLATION,
@@ -201,12 +209,14 @@ final class LiveOutput {
                     null);
             mayCommit.accept(changes.incrementAndGet());
         });
-        duck.query("SELECT __key FROM __written ANTI JOIN __now USING (__key)", row -> {
+        duck.query("SELECT __key FROM (" + before + ") ANTI JOIN __now USING (__key)", row -> {
             write(NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(row.getString(1))), null, -1, null);
             mayCommit.accept(changes.incrementAndGet());
         });
         records.orElseThrow().flush();
-        duck.execute("CREATE OR REPLACE TEMP TABLE __written AS SELECT __key, __digest FROM __now");
+        deleted += duck.execute("DELETE " + before);
+duck.execute("INSERT INTO __written SELECT __key, __digest FROM __now");
+deleted = duck.reclaim("__written", deleted);
     }
 
     /** The column by which SQL can look a table's rows up; {@code _key} if the key is not one column's plain text. */
@@ -240,7 +250,7 @@ final class LiveOutput {
     }
 
     private void write(NewRecord.Builder record, @Nullable SqlRow row, int partition, @Nullable FetchedRecord source) {
-        Optional<String> refusal = records.orElseThrow().write(record, row, partition);
+        Optional<String> refusal = records.orElseThrow().write(record, row, partition, key < 0 && plan.sources.size() == 1 && plan.sources.get(0).topic().spans().size() == target.getResults().getPartitions());
         if (refusal.isEmpty()) written++;
         else
             skipped.add(

@@ -6,7 +6,6 @@ import akkord.protocol.engine.catalog.Catalog;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.link.SessionLink;
-import akkord.protocol.engine.plan.ColumnNames;
 import akkord.protocol.engine.plan.Planner;
 import akkord.protocol.engine.plan.TableReference;
 import akkord.protocol.engine.plan.WindowCall;
@@ -71,16 +70,16 @@ final class LivePlan {
         boolean isTable = totalling.isPresent() || (target.isPresent() && streams.isEmpty() && !tables.isEmpty());
         if (totalling.isPresent()) LiveRules.checkTotals(totalling.get(), streams, selects);
         else if (!isTable) LiveRules.check(query, streams, selects);
-        Map<JsonNode, TopicTable> fields = new java.util.IdentityHashMap<>();
+        boolean keepsOldResults = target.filter(LiveTarget::getKeepsOldResults).isPresent(); Map<JsonNode, TopicTable> fields = new java.util.IdentityHashMap<>();
         for (TableReference table : tables)
-            fields.put(table.node(), planner.topic(table.name()).table(ReadRange.ALL.withRecordsMax(0)));
-        ColumnNames.resolve(duck, query, fields);
+            fields.put(table.node(), planner.topic(table.name()).liveTable(keepsOldResults));
+        planner.resolveColumns(query, fields);
         Predicate<String> used = usedColumns(query);
         String keyColumn = target.map(LiveTarget::getKeyColumn).orElse("");
         keepsKeys = keyColumn.isEmpty() || isSourceKey(keyColumn);
         hasOwnOrder = Trees.any(
                 query.path("modifiers"), modifier -> Trees.type(modifier).equals("ORDER_MODIFIER"));
-        readsTombstones = target.isEmpty()
+        readsTombstones = target.isEmpty() || keepsOldResults
                 || Trees.any(
                         query,
                         node -> Trees.type(node).equals("OPERATOR_IS_NULL")
@@ -107,9 +106,9 @@ final class LivePlan {
         totalling.ifPresent(grouping::add);
         totals = totalling.map(select -> {
             String rows = selects.rowsOf(select);
-            return new Totals(duck, Partials.ofGroups(selects, select, Totals.TABLE), rows);
+            boolean areGroupsApart = keyColumn.isEmpty() && select.equals(query) && selects.hasIndependentGroups(select); return new Totals(duck, Partials.ofGroups(selects, select, Totals.DUE), rows, areGroupsApart);
         });
-        hasOrigin = target.isPresent() && !isTable && selects.addOrigin(query, streams);
+        hasOrigin = target.isPresent() && !keepsOldResults && !isTable && selects.addOrigin(query, streams);
         result = new ResultTable(selects, planner, query, grouping);
     }
 
@@ -272,7 +271,7 @@ final class LivePlan {
     String shape() {
         StringBuilder shape = new StringBuilder(totals.map(Totals::shape).orElse(""));
         for (Source source : sources)
-            shape.append(source.topic().id())
+            shape.append(source.topic().name())
                     .append(source.windows()
                             .map(windows -> windows.window().toString())
                             .orElse(""));

@@ -1,5 +1,8 @@
 package akkord.protocol.engine.live;
 
+import akkord.protocol.engine.topic.FieldSurvey;
+import akkord.protocol.grpc.engine.LiveTarget;
+import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.plan.Planner;
@@ -45,16 +48,9 @@ public final class LiveQuery {
         ObjectNode query = planner.parse();
         LiveCheckpoint checkpoint = statement.getCheckpoint();
         SqlColumns announced = SqlColumns.getDefaultInstance();
-        while (true) {
-            LivePlan plan = planner.withRareColumns(() -> new LivePlan(
-                    duck,
-                    link,
-                    planner,
-                    query,
-                    statement.hasTarget() ? Optional.of(statement.getTarget()) : Optional.empty()));
-            if (statement.getChecksReplay()) plan.sources.forEach(this::checkReplay);
-            Skipped skipped = new Skipped(link, statement.getTarget());
-            LiveOutput output = new LiveOutput(duck, link, plan, statement, skipped, rowBytesMax);
+        Bound bound = bind(query);
+if (statement.getChecksReplay()) bound.plan().sources.forEach(this::checkReplay);
+while (true) { LivePlan plan = bound.plan(); LiveOutput output = bound.output();
             if (checkpoint.getTopicId().isEmpty()) checkpoint = first(plan);
             checkpoint = checkpoint.toBuilder()
                     .setShape(plan.shape()).putAllViews(planner.views()).setHasWindows(plan.sources.stream().anyMatch(source -> source.windows().isPresent()))
@@ -69,14 +65,14 @@ public final class LiveQuery {
                     .build();
             if (!columns.equals(announced))
                 link.respond(SqlResponse.newBuilder().setColumns(columns));
-            announced = columns;
+            announced = columns; for (SqlNotice notice : planner.notices()) { link.respond(SqlResponse.newBuilder().setNotice(notice)); checkpoint = checkpoint.toBuilder().setLastNotice(notice.getMessage()).build(); }
             if (!statement.getRequest().getDescribeOnly()) {
                 if (plan.tableKey.isPresent())
                     output.loadTable(planner.settledLatest(
                             statement.getTarget().getResults().getName()));
                 plan.totals.ifPresent(totals ->
                         totals.load(planner.settledLatest(statement.getTarget().getStateTopic())));
-                checkpoint = new LiveRun(duck, link, plan, statement, output, skipped, checkpoint).untilColumnsChange();
+                LiveRun.End end = new LiveRun(duck, link, plan, statement, output, bound.skipped(), checkpoint).untilColumnsChange(); checkpoint = end.checkpoint(); bound = bindWidened(query, end.survey());
             }
             if (statement.getRequest().getDescribeOnly() || plan.tableKey.isPresent()) {
                 link.send(FromEngine.newBuilder()
@@ -86,7 +82,28 @@ public final class LiveQuery {
         }
     }
 
-    private void checkReplay(LivePlan.Source source) {
+    private record Bound(LivePlan plan, Skipped skipped, LiveOutput output) {}
+
+private Bound bind(ObjectNode query) {
+Optional<LiveTarget> target = statement.hasTarget() ? Optional.of(statement.getTarget()) : Optional.empty();
+LivePlan plan = planner.withRetries(() -> new LivePlan(duck, link, planner, query, target));
+Skipped skipped = new Skipped(link, statement.getTarget());
+return new Bound(plan, skipped, new LiveOutput(duck, link, plan, statement, skipped, rowBytesMax)); }
+
+/** Binds the query with the new and wider columns, except those with which it would not be valid. Their values count as unreadable. */
+private Bound bindWidened(ObjectNode query, FieldSurvey survey) {
+return tryToBind(query).orElseGet(() -> {
+List<String> widened = survey.widened(); widened.forEach(survey::fix);
+for (String field : widened) { survey.release(field); if (tryToBind(query).isEmpty()) survey.fix(field); }
+return bind(query); }); }
+
+private Optional<Bound> tryToBind(ObjectNode query) {
+try { return Optional.of(bind(query)); } catch (DuckSession.Failed failed) {
+if (!planner.explain(failed).state().code().matches("[24]2.*")) throw failed;
+} catch (SqlFailure failure) { if (failure.state() != SqlState.UNDEFINED_COLUMN) throw failure; }
+return Optional.empty(); }
+
+private void checkReplay(LivePlan.Source source) {
         if (source.windows().isEmpty()) return;
         long neededMillis = source.windows().get().window().size() / 1000
                 + statement.getLive().getLatenessMs()

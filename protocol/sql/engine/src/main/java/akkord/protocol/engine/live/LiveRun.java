@@ -1,5 +1,6 @@
 package akkord.protocol.engine.live;
 
+import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.plan.WindowCall;
@@ -82,8 +83,10 @@ final class LiveRun {
                     statement.getLive()));
     }
 
-    /** Returns the checkpoint from which the next plan goes on. */
-    LiveCheckpoint untilColumnsChange() {
+    /** The checkpoint from which the next plan goes on, and the fields that have outgrown this one. */
+record End(LiveCheckpoint checkpoint, FieldSurvey survey) {}
+
+End untilColumnsChange() { Feed.BUSY_QUERIES.incrementAndGet();
         try {
             catchUpLatest();
             readers.forEach(Reader::replay);
@@ -100,8 +103,8 @@ final class LiveRun {
             }
         } catch (BatchTable.ColumnsChanged changed) {
             notices();
-            return plan.tableKey.isPresent() ? sent : checkpoint.build();
-        }
+            return new End(plan.tableKey.isPresent() ? sent : checkpoint.build(), changed.survey);
+        } finally { Feed.BUSY_QUERIES.decrementAndGet(); }
     }
 
     private void awaitWork() {
@@ -148,10 +151,10 @@ final class LiveRun {
         if (isTableStale) {
             long started = System.nanoTime();
             Problems found = new Problems(checkpoint.getTopic());
-            computeGroups(found);
+            Optional<String> changedGroups = plan.totals.flatMap(Totals::narrowToChanges); computeGroups(found);
             plan.totals.ifPresent(
                     totals -> totals.save(new RecordBuffer(link, target.getStateTopic(), RecordBuffer.REQUEST_BYTES)));
-            output.table(found, this::send);
+            output.table(found, changedGroups, this::send);
             count(found);
             isTableStale = false;
             hasUncommitted = true;

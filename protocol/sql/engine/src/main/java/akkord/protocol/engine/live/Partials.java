@@ -124,7 +124,10 @@ final class Partials {
                 "(" + partialRows + ")");
     }
 
-    List<String> keyNames() {
+    /** Returns the columns of the GROUP BY, without the arguments of DISTINCT aggregates. */
+List<String> groupNames() { return keyNames.stream().filter(name -> name.startsWith("__g")).toList(); }
+
+List<String> keyNames() {
         return keyNames;
     }
 

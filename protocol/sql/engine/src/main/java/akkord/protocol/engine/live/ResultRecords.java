@@ -91,8 +91,9 @@ final class ResultRecords {
      * @param record with its key in plain text, and perhaps its timestamp
      * @param row null for a tombstone
      * @param sourcePartition a record without a key goes to the same one, which keeps the order of the times
+ * @param alsoWithKey whether one with a key does too, since its producer may have hashed the key otherwise than the node
      */
-    Optional<String> write(NewRecord.Builder record, @Nullable SqlRow row, int sourcePartition) {
+    Optional<String> write(NewRecord.Builder record, @Nullable SqlRow row, int sourcePartition, boolean alsoWithKey) {
         try {
             if (record.hasKey() && keySchema.isPresent()) {
                 String key = record.getKey().toStringUtf8();
@@ -123,7 +124,7 @@ final class ResultRecords {
             return Optional.of(
                     "its result has " + size + " bytes, too many for the max.message.bytes of " + topic.getName());
         buffer.add(
-                record.hasKey() || sourcePartition < 0
+                (record.hasKey() && !alsoWithKey) || sourcePartition < 0
                         ? RecordBuffer.ANY_PARTITION
                         : sourcePartition % topic.getPartitions(),
                 record);

@@ -1,5 +1,7 @@
 package akkord.protocol.engine.live;
 
+import java.util.stream.Collectors;
+import java.util.Optional;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.grpc.v1.NewRecord;
 import com.google.protobuf.ByteString;
@@ -11,25 +13,27 @@ import java.util.StringJoiner;
  * next start, so changed rows are written to a compacted topic, in the transaction of the checkpoint.
  */
 final class Totals {
-    static final String TABLE = "__totals";
-    /** DuckDB does not free deleted rows of a temporary table, so the table is copied after so many. */
-    private static final long DELETED_MAX = 200_000;
+    /** The view from which the query computes its rows. */
+static final String DUE = "__totals_due";
+
+private static final String TABLE = "__totals";
+    
 
     private final DuckSession duck;
     private final Partials partials;
     private final String ofBatch;
     private final List<DuckSession.Column> columns;
-    private long deleted;
+    private final boolean areGroupsApart; private boolean isComputed; private long deleted;
     private long unsaved;
 
     /** @param rows the FROM and WHERE that give the present batch's rows */
-    Totals(DuckSession duck, Partials partials, String rows) {
+    Totals(DuckSession duck, Partials partials, String rows, boolean areGroupsApart) { this.areGroupsApart = areGroupsApart;
         this.duck = duck;
         this.partials = partials;
         ofBatch = partials.ofGroups(rows);
         duck.execute("CREATE OR REPLACE TEMP TABLE " + TABLE + " AS SELECT *, '' AS __id, false AS __unsaved FROM ("
                 + partials.merge(ofBatch) + ") LIMIT 0");
-        columns = duck.describe("SELECT * EXCLUDE (__id, __unsaved) FROM " + TABLE);
+        duck.execute("CREATE OR REPLACE TEMP VIEW " + DUE + " AS FROM " + TABLE); columns = duck.describe("SELECT * EXCLUDE (__id, __unsaved) FROM " + TABLE);
     }
 
     /** Equal for two queries that can share their totals. */
@@ -49,24 +53,25 @@ final class Totals {
     /** Adds the present batch. If that fails, nothing has changed. */
     void add() {
         duck.execute("CREATE OR REPLACE TEMP TABLE __added AS " + ofBatch);
-        StringBuilder same = new StringBuilder("true");
-        for (String key : partials.keyNames())
-            same.append(" AND t.")
-                    .append(key)
-                    .append(" IS NOT DISTINCT FROM a.")
-                    .append(key);
-        String both = "SELECT * EXCLUDE (__unsaved) FROM " + TABLE + " t SEMI JOIN __added a ON " + same
+        String both = "SELECT * EXCLUDE (__unsaved) FROM " + TABLE + " t SEMI JOIN __added a ON " + same(partials.keyNames())
                 + " UNION ALL SELECT *, NULL FROM __added";
         duck.execute("CREATE OR REPLACE TEMP TABLE __merged AS "
                 + partials.merge(both, "coalesce(max(__id), CAST(uuid() AS VARCHAR)) AS __id"));
         deleted += duck.execute("DELETE FROM " + TABLE + " WHERE __id IN (SELECT __id FROM __merged)");
         unsaved += duck.execute("INSERT INTO " + TABLE + " SELECT *, true FROM __merged");
-        if (deleted < DELETED_MAX) return;
-        duck.execute("CREATE OR REPLACE TEMP TABLE " + TABLE + " AS FROM " + TABLE);
-        deleted = 0;
+        deleted = duck.reclaim(TABLE, deleted);
     }
 
-    /** At least the number of rows that {@link #save} will write. */
+    /** Narrows {@link #DUE} to the groups that have changed, and returns a query for their keys. Empty if all must be computed. */
+Optional<String> narrowToChanges() {
+if (!areGroupsApart || !isComputed) { isComputed = true; return Optional.empty(); }
+duck.execute("CREATE OR REPLACE TEMP TABLE __changed AS FROM " + TABLE + " t SEMI JOIN (FROM " + TABLE + " WHERE __unsaved) a ON " + same(partials.groupNames()));
+duck.execute("CREATE OR REPLACE TEMP VIEW " + DUE + " AS FROM __changed");
+return Optional.of("SELECT " + String.join(", ", partials.groupNames()) + " FROM __changed"); }
+
+private static String same(List<String> keys) { return keys.stream().map(key -> " AND t." + key + " IS NOT DISTINCT FROM a." + key).collect(Collectors.joining("", "true", "")); }
+
+/** At least the number of rows that {@link #save} will write. */
     long unsaved() {
         return unsaved;
     }

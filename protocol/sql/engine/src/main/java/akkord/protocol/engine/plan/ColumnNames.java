@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Follows each column reference through subqueries to its topic's field, for two things that DuckDB cannot know: which of several
  * fields that differ only in case is meant, and which values are JSON numbers, whose arithmetic must not depend on their column's type.
  */
-public final class ColumnNames {
+final class ColumnNames {
     /** The functions whose result is a JSON number if an argument is one. */
     private static final Set<String> ARITHMETIC = Set.of(
             "+",
@@ -66,15 +66,21 @@ public final class ColumnNames {
     private final Map<JsonNode, TopicTable> topics;
     private final Set<JsonNode> jsonNumbers = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
-    private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics) {
+    private final boolean keepsFractions; private boolean hasDivision;
+
+private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics, boolean keepsFractions) { this.keepsFractions = keepsFractions;
         this.duck = duck;
         this.topics = topics;
     }
 
-    /** Rewrites the query. @param topics by the identity of their {@link TableReference#node}, which is not yet replaced */
-    public static void resolve(DuckSession duck, ObjectNode query, Map<JsonNode, TopicTable> topics) {
-        if (!topics.isEmpty()) new ColumnNames(duck, topics).query(query, List.of(), Map.of());
-    }
+    /**
+ * Rewrites the query, and returns whether it divides a JSON number.
+ *
+ * @param topics by the identity of their {@link TableReference#node}, which is not yet replaced
+ * @param keepsFractions false divides a column of whole numbers as integers
+ */
+static boolean resolve(DuckSession duck, ObjectNode query, Map<JsonNode, TopicTable> topics, boolean keepsFractions) {
+ColumnNames names = new ColumnNames(duck, topics, keepsFractions); if (!topics.isEmpty()) names.query(query, List.of(), Map.of()); return names.hasDivision; }
 
     /** Returns the result's columns. @param outer the columns of the enclosing queries, nearest first */
     private List<Column> query(JsonNode query, List<List<Column>> outer, Map<String, List<Column>> outerCtes) {
@@ -172,7 +178,7 @@ public final class ColumnNames {
         if (column.map(Column::isJsonNumber).orElse(false)
                 || operands(node).stream().anyMatch(jsonNumbers::contains)) jsonNumbers.add(node);
         if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node)))
-            TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
+            { hasDivision = true; if (keepsFractions) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8"); }
         if (Trees.functionName(node).equals(TreeDialect.TEXT) && jsonNumbers.contains(node.at("/children/0")))
             expression.put("function_name", "pg_json_number_text");
     }

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.plan;
 
+import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.sql.SqlState;
 import java.util.HashSet;
 import akkord.protocol.engine.catalog.Catalog;
@@ -37,13 +38,13 @@ public final class Planner {
     private final SqlRequest request;
     private final Catalog catalog;
     private final TreeDialect dialect;
-    private final ErrorDialect errors; private final Views views; private final String definedView;
+    private final ErrorDialect errors; private final Views views; private final String definedView; private final boolean keepsOldResults; private boolean needsIntegers; private boolean hasDivision;
 
     public Planner(DuckSession duck, Topics topics, RunStatement statement, String version) {
         this.duck = duck;
         this.topics = topics;
         request = statement.getRequest();
-        catalog = new Catalog(duck, topics, statement.getUser(), this::viewColumns); views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint()); definedView = statement.getDefinesView();
+        catalog = new Catalog(duck, topics, statement.getUser(), this::viewColumns); views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint()); definedView = statement.getDefinesView(); keepsOldResults = statement.getTarget().getKeepsOldResults();
         dialect = new TreeDialect(duck, statement.getUser(), version);
         errors = new ErrorDialect(request.getStatement());
     }
@@ -64,12 +65,12 @@ return plan; }
 
 private List<DuckSession.Column> viewColumns(TopicSnapshot view) {
 try { ObjectNode query = views.expand(parseView(view.view()), view.name());
-return withRareColumns(() -> bind(query.deepCopy(), true)).columns();
+return withRetries(() -> bind(query.deepCopy(), true)).columns();
 } catch (DuckSession.Failed failed) { throw explain(failed); } }
 
 private Plan plan(ObjectNode query) {
         dialect.fixClock(query, System.currentTimeMillis());
-        return withRareColumns(() -> bind(query.deepCopy(), !definedView.isEmpty()));
+        return withRetries(() -> bind(query.deepCopy(), !definedView.isEmpty()));
     }
 
     /** The statement's tree in DuckDB's dialect, with its tables not yet replaced. */
@@ -88,15 +89,25 @@ ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid)); dia
         return query;
     }
 
-    /** Binds again if a column was missing, and the records that were not surveyed have more columns. */
-    public <T> T withRareColumns(Supplier<T> bind) {
-        try {
-            return bind.get();
-        } catch (DuckSession.Failed failed) {
-            if (ErrorDialect.missingColumn(failed).isEmpty() || !topics.findRareColumns()) throw failed;
-            return bind.get();
-        }
-    }
+    /**
+ * Binds a query. Tries again if a missing column is in records that were not surveyed or under a schema's former name, and with integer
+ * division if a quotient stands where only an integer can.
+ */
+public <T> T withRetries(Supplier<T> bind) {
+needsIntegers = false;
+while (true) {
+try { return bind.get(); } catch (DuckSession.Failed failed) {
+Optional<String> missing = ErrorDialect.missingColumn(failed);
+if (missing.isEmpty() && hasDivision && !needsIntegers) needsIntegers = true;
+else if (missing.isEmpty() || !(topics.findRareColumns() || topics.findFormerName(missing.get()))) throw failed; } } }
+
+/** Makes the query's column references name their topics' fields. */
+public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) { hasDivision = ColumnNames.resolve(duck, query, tables, !keepsOldResults && !needsIntegers); }
+
+/** Returns the warnings about how the statement has read its topics so far. */
+public List<SqlNotice> notices() { List<SqlNotice> notices = new ArrayList<>(topics.notices());
+if (needsIntegers) notices.add(SqlNotice.newBuilder().setMessage("the statement needs an integer quotient, so all its divisions of whole numbers drop the fraction; write div(a, b) where that is meant").build());
+return notices; }
 
     public TopicSnapshot topic(String name) {
         try {
@@ -138,12 +149,12 @@ ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid)); dia
             // A statement that is only described does not tell which records it will read.
             ReadRange range = hasParameters || needsOnlyColumns
                     ? ReadRange.ALL.withRecordsMax(0)
-                    : new Pushdown(duck).range(reference, keyField(topic));
+                    : new Pushdown(duck).range(reference, keyField(topic)).forLatest(reference.isLatest());
             TopicTable table = needsFields ? topic.table(range) : topic.withoutFields();
             columns.put(reference.node(), table); reads.add(topic.explain(range) + (reference.isLatest() ? ", for the latest record of each key" : ""));
             selects.add(() -> select(reference, topic, table, range));
         }
-        ColumnNames.resolve(duck, query, columns);
+        resolveColumns(query, columns);
         for (int i = 0; i < tables.size(); i++)
             tables.get(i).replace(duck, selects.get(i).get());
         List<String> parameterTypes = hasParameters ? typeParameters(query) : List.of();
@@ -163,7 +174,7 @@ ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid)); dia
 
     private static Optional<TopicTable.Field> keyField(TopicSnapshot topic) {
         if (topic.keyColumn().isEmpty()) return Optional.empty();
-        return topic.sampledTable().fields().stream()
+        return topic.knownTable().fields().stream()
                 .filter(field -> field.name().equals(topic.keyColumn())
                         && Set.of(FieldType.Kind.TEXT, FieldType.Kind.INTEGER)
                                 .contains(field.type().kind()))

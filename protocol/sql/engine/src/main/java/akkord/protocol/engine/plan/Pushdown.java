@@ -20,6 +20,8 @@ final class Pushdown {
 
     /** Longer lists are not worth evaluating value by value. */
     private static final int VALUES_MAX = 100;
+/** Each key takes a query in each partition. */
+private static final int KEYS_MAX = 1000;
 
     /** Up to here a double holds every integer. */
     private static final double EXACT_MAX = 9e15;
@@ -53,16 +55,11 @@ final class Pushdown {
 
     /** Not for a key that is compared with a number, or that stands for bytes. */
     private Optional<List<String>> keys(Comparison comparison, boolean areIntegers) {
-        if (!comparison.operator().equals("=") || comparison.values().size() > VALUES_MAX) return Optional.empty();
+        if (!comparison.operator().equals("=") || comparison.values().size() > KEYS_MAX) return Optional.empty();
         Set<String> keys = new LinkedHashSet<>();
         for (JsonNode value : comparison.values()) {
             if (Trees.any(value, part -> Trees.is(part, "COLLATE"))) return Optional.empty();
-            Optional<String> key = evaluate(
-                            "SELECT CASE WHEN typeof(v) IN ("
-                                    + (areIntegers ? "'SMALLINT', 'INTEGER', 'BIGINT'" : "'VARCHAR'")
-                                    + ") THEN CAST(v AS VARCHAR) END",
-                            value)
-                    .filter(text -> !text.startsWith("\\x"));
+            Optional<String> key = Trees.literal(value).filter(text -> value.at("/value/value").isTextual() != areIntegers).or(() -> evaluate("SELECT CASE WHEN typeof(v) IN (" + (areIntegers ? "'SMALLINT', 'INTEGER', 'BIGINT'" : "'VARCHAR'") + ") THEN CAST(v AS VARCHAR) END", value)).filter(text -> !text.startsWith("\\x"));
             if (key.isEmpty()) return Optional.empty();
             keys.add(key.get());
         }

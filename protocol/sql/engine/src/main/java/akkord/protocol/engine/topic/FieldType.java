@@ -58,7 +58,7 @@ public record FieldType(Kind kind, String sql, int scale) {
 
     /** Wide enough for all values of the field's kind. */
     static FieldType of(FieldSummaryOrBuilder seen) {
-        return switch (seen.getKind()) {
+        return switch (FieldSurvey.kind(seen)) {
             case BOOLEANS -> BOOLEAN;
             case NUMBERS -> number(seen);
             case NESTED -> JSON;

@@ -43,6 +43,8 @@ final class QueryCursor implements RecordCursor {
     /** Whether the open query reads beyond the partition's span. */
     private boolean isInTail;
 
+private boolean onlyCounts;
+
     /**
      * @param spans the offsets to read, by partition
      * @param readsTail whether each partition is then also read up to the end that it has by that time
@@ -82,7 +84,9 @@ final class QueryCursor implements RecordCursor {
         return partition;
     }
 
-    @Override
+    @Override public void omitContents() { onlyCounts = true; }
+
+@Override
     public void close() {
         if (query != NONE) link.request(NodeCall.newBuilder().setId(query).setClose(true));
         query = NONE;
@@ -101,7 +105,7 @@ final class QueryCursor implements RecordCursor {
                 .setFromOffset(span.from())
                 .setBelowOffset(span.below())
                 .setBelowIsCommitted(!isInTail)
-                .setMaxRecords(recordsLeft)
+                .setNewestFirst(range.onlyLatest()).setMaxRecords(range.onlyLatest() ? 1 : recordsLeft)
                 .setResponseBytes(RESPONSE_BYTES);
         if (range.timesMillis().from() != Long.MIN_VALUE)
             request.setSinceMs(range.timesMillis().from());
@@ -111,7 +115,7 @@ final class QueryCursor implements RecordCursor {
             request.setKey(ByteString.copyFromUtf8(range.keys().get(key)));
         position = span.from();
         query = link.newCallId();
-        link.request(NodeCall.newBuilder().setId(query).setQuery(request));
+        link.request(NodeCall.newBuilder().setId(query).setQuery(request).setOnlyCounts(onlyCounts));
         return true;
     }
 

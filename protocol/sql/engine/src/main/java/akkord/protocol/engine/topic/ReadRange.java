@@ -8,10 +8,11 @@ import java.util.function.IntPredicate;
  *
  * @param keys empty for any
  * @param recordsMax the statement uses only so many, from the start
+ * @param onlyLatest whether only the last record of each of the keys is needed
  */
-public record ReadRange(IntPredicate partitions, Span offsets, Span timesMillis, List<String> keys, long recordsMax) {
+public record ReadRange(IntPredicate partitions, Span offsets, Span timesMillis, List<String> keys, long recordsMax, boolean onlyLatest) {
 
-    public static final ReadRange ALL = new ReadRange(partition -> true, Span.ALL, Span.ALL, List.of(), Long.MAX_VALUE);
+    public static final ReadRange ALL = new ReadRange(partition -> true, Span.ALL, Span.ALL, List.of(), Long.MAX_VALUE, false);
 
     public record Span(long from, long below) {
         public static final Span ALL = new Span(Long.MIN_VALUE, Long.MAX_VALUE);
@@ -35,26 +36,28 @@ public record ReadRange(IntPredicate partitions, Span offsets, Span timesMillis,
     }
 
     public ReadRange withPartitions(IntPredicate more) {
-        return new ReadRange(partitions.and(more), offsets, timesMillis, keys, recordsMax);
+        return new ReadRange(partitions.and(more), offsets, timesMillis, keys, recordsMax, onlyLatest);
     }
 
     public ReadRange withOffsets(Span more) {
-        return new ReadRange(partitions, offsets.and(more), timesMillis, keys, recordsMax);
+        return new ReadRange(partitions, offsets.and(more), timesMillis, keys, recordsMax, onlyLatest);
     }
 
     public ReadRange withTimes(Span more) {
-        return new ReadRange(partitions, offsets, timesMillis.and(more), keys, recordsMax);
+        return new ReadRange(partitions, offsets, timesMillis.and(more), keys, recordsMax, onlyLatest);
     }
 
     public ReadRange withKeys(List<String> only) {
-        return new ReadRange(partitions, offsets, timesMillis, only, recordsMax);
+        return new ReadRange(partitions, offsets, timesMillis, only, recordsMax, onlyLatest);
     }
 
     ReadRange withAnyKey() {
-        return keys.isEmpty() ? this : new ReadRange(partitions, offsets, timesMillis, List.of(), recordsMax);
+        return keys.isEmpty() ? this : new ReadRange(partitions, offsets, timesMillis, List.of(), recordsMax, false);
     }
 
     public ReadRange withRecordsMax(long most) {
-        return new ReadRange(partitions, offsets, timesMillis, keys, most);
+        return new ReadRange(partitions, offsets, timesMillis, keys, most, onlyLatest);
     }
+
+public ReadRange forLatest(boolean isLatest) { return isLatest && !keys.isEmpty() ? new ReadRange(partitions, offsets, timesMillis, keys, recordsMax, true) : this; }
 }

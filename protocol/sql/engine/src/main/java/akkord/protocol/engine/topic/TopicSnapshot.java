@@ -48,7 +48,7 @@ public final class TopicSnapshot {
     /** The columns that a named live query has stored, which later changes of the topic do not affect. */
     private final Optional<TopicColumns> stored;
 
-    private final String declared;
+    private final String declared; private final Schemas schemas; private final boolean isAsWritten;
     private final List<Problems> problems = new CopyOnWriteArrayList<>();
 
     /** By partition. */
@@ -64,9 +64,7 @@ public final class TopicSnapshot {
             EngineSetup setup,
             TopicState state,
             Schemas schemas,
-            Optional<TopicColumns> stored,
-            Progress discovery,
-            Progress scans) {
+            Optional<TopicColumns> stored, boolean isAsWritten, Progress discovery, Progress scans) { this.schemas = schemas; this.isAsWritten = isAsWritten;
         this.link = link;
         this.setup = setup;
         this.state = state;
@@ -74,9 +72,7 @@ public final class TopicSnapshot {
         declared = stored.map(TopicColumns::getDeclaredColumns).orElse(state.getDeclaredColumns());
         decoder = new RecordDecoder(
                 schemas,
-                () -> stored.filter(columns -> columns.getTableSchema() > 0).isPresent()
-                        ? schemas.find(new SchemaId.Numeric(stored.get().getTableSchema()))
-                        : schemas.latest(state.getName() + "-value"));
+                this::tableSchema);
         this.discovery = discovery;
         this.scans = scans;
         spans = state.getPartitionsList().stream()
@@ -92,7 +88,17 @@ public final class TopicSnapshot {
                 .toList();
     }
 
-    /** What the node remembers, unless that came from another version of the table's schema, or from a schema that this user may not read. */
+    private Optional<Schemas.Registered> tableSchema() { if (isAsWritten) return Optional.empty();
+int id = stored.map(TopicColumns::getTableSchema).orElse(0); return id > 0 ? schemas.find(new SchemaId.Numeric(id)) : schemas.latest(name() + "-value"); }
+
+/** Whether records were written with this field, which resolving them against the table's schema renames. */
+boolean hasFormerName(String column) { return !isAsWritten && stored.isEmpty() && declared.isBlank() && table().fields().stream().noneMatch(field -> field.name().equalsIgnoreCase(column))
+&& survey.columns().getWriterSchemasList().stream().anyMatch(id -> schemas.hasField(id, column)); }
+
+/** Returns the same records, each decoded by its own schema alone. */
+TopicSnapshot asWritten() { return new TopicSnapshot(link, setup, state, schemas, stored, true, discovery, scans); }
+
+/** What the node remembers, unless that came from another version of the table's schema, or from a schema that this user may not read. */
     private TopicColumns remembered(Schemas schemas) {
         TopicColumns known = state.getColumns();
         boolean isValid = known.getWriterSchemasCount() == 0
@@ -122,7 +128,7 @@ public boolean hasOpenTransaction() {
     public TopicColumns columns() {
         return survey.columns()
                 .setTopicId(id())
-                .setDeclaredColumns(declared)
+                .setDeclaredColumns(declared).setAsWritten(isAsWritten)
                 .setTableSchema(usesSchema() ? decoder.tableSchema() : 0)
                 .build();
     }
@@ -160,7 +166,7 @@ public boolean hasOpenTransaction() {
     public TopicTable table(ReadRange range) {
         isQueried = true;
         if (stored.isPresent() || (!declared.isBlank() && range.keys().isEmpty())) return table();
-        if (range.equals(ReadRange.ALL) || count(unsurveyed) <= setup.getDiscoveryRecordsMax()) surveyAll();
+        if (range.onlyLatest() && !keyColumn().isEmpty() && !survey.summaries().isEmpty()) survey(unsurveyed, lookedUp(range)); else if (range.equals(ReadRange.ALL) || count(unsurveyed) <= setup.getDiscoveryRecordsMax()) surveyAll();
         else {
             sample();
             // The first records of the topic are not the first of its unsurveyed part.
@@ -170,7 +176,15 @@ public boolean hasOpenTransaction() {
         return table();
     }
 
-    /** The columns of the newest records and of those surveyed before. For listing many topics. */
+    /** Returns the columns with which a live query begins. @param byMajority whether a field has the kind of most of its values, as in 0.3.0 */
+public TopicTable liveTable(boolean byMajority) {
+// A later plan of the same query keeps the kinds.
+if (!isQueried) { table(ReadRange.ALL.withRecordsMax(0)); survey.settleKinds(byMajority); } return table(); }
+
+/** Returns the columns, and reads records only if none is known. */
+public TopicTable knownTable() { return survey.summaries().isEmpty() ? sampledTable() : table(); }
+
+/** The columns of the newest records and of those surveyed before. For listing many topics. */
     public TopicTable sampledTable() { if (!declared.isBlank()) return table();
         if (count(unsurveyed) <= SAMPLE_RECORDS) surveyAll();
         else sample();
@@ -249,7 +263,8 @@ return "Read " + Lexer.quoteName(name()) + ": " + part.stream().filter(span -> !
     List<SqlNotice> notices() {
         Problems all = new Problems(name());
         problems.forEach(all::keepLarger);
-        return all.notices();
+        List<SqlNotice> notices = new ArrayList<>(all.notices());
+if (isAsWritten) notices.add(SqlNotice.newBuilder().setMessage("the statement names a field that the schema of \"" + name() + "\" has renamed, so each record has only the fields that it was written with").build()); return notices;
     }
 
     /** The indexes know a key by its bytes, which for an encoded key are not its text. */

@@ -81,7 +81,12 @@ private TableNames listed() { if (names == null) names = link.call(NodeCall.newB
         return found;
     }
 
-    /** Of all topics that the statement has named. */
+    /** Reads the topics in which a schema has renamed this field as their records were written. Returns whether there is one. */
+public boolean findFormerName(String column) {
+List<TopicSnapshot> renaming = snapshots.values().stream().filter(topic -> topic.hasFormerName(column)).toList();
+renaming.forEach(topic -> snapshots.put(topic.name(), topic.asWritten())); return !renaming.isEmpty(); }
+
+/** Of all topics that the statement has named. */
     public List<String> columnNames() {
         return snapshots.values().stream()
                 .flatMap(topic -> topic.table().columns().stream())
@@ -112,7 +117,7 @@ private TableNames listed() { if (names == null) names = link.call(NodeCall.newB
                     .filter(columns ->
                             columns.getTopicId().equals(state.getColumns().getTopicId()))
                     .findAny();
-            return new TopicSnapshot(link, setup, state, schemas, own, discovery, scans);
+            return new TopicSnapshot(link, setup, state, schemas, own, own.filter(TopicColumns::getAsWritten).isPresent(), discovery, scans);
         });
     }
 

@@ -55,7 +55,7 @@ public final class SqlService {
     private final EnginePool subscriptions;
 
     private final EnginePool namedPool;
-    private final EnginePool isolatedPool;
+    
     private final NamedQueries named;
 
     /** Kept here because engine processes come and go. */
@@ -67,12 +67,11 @@ public final class SqlService {
         queries = pool(
                 "query",
                 settings.niceness(),
-                new EnginePool.Size(settings.runningMax(), 1, settings.waitingMax(), "akkord.sql.running-max"));
+                new EnginePool.Size(settings.runningMax(), settings.runningMax(), settings.waitingMax(), "akkord.sql.running-max"));
         subscriptions = pool(
                 "subscriptions",
                 0,
-                new EnginePool.Size(
-                        1,
+                new EnginePool.Size(settings.runningMax(),
                         settings.live().subscriptionsMax(),
                         settings.waitingMax(),
                         "akkord.sql.live.subscriptions-max"));
@@ -80,12 +79,8 @@ public final class SqlService {
         namedPool = pool(
                 "named",
                 0,
-                new EnginePool.Size(
-                        1, settings.live().namedMax(), settings.live().namedMax(), "akkord.sql.live.named-max"));
-        isolatedPool = pool(
-                "isolated",
-                0,
-                new EnginePool.Size(settings.runningMax(), 1, settings.live().namedMax(), "akkord.sql.running-max"));
+                new EnginePool.Size(settings.runningMax(), settings.live().namedMax(), settings.live().namedMax(), "akkord.sql.live.named-max"));
+        
         named = new NamedQueries(new LiveContext(
                 context.system(),
                 context.nodeId(),
@@ -97,8 +92,7 @@ public final class SqlService {
                 (caller, bytes) -> context.quotas().use(caller, LIVE_CLIENT_ID, QuotaKind.PRODUCER_BYTE_RATE, bytes),
                 caller -> context.services().apply(Login.permanent(caller, LIVE_CLIENT_ID)),
                 (caller, statement) -> run(queries, caller, statement),
-                (caller, statement) -> run(namedPool, caller, statement),
-                (caller, statement) -> run(isolatedPool, caller, statement)));
+                (caller, statement) -> run(namedPool, caller, statement)));
         columns = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .maximumWeight(settings.rememberedColumnsBytesMax())
@@ -122,7 +116,7 @@ public final class SqlService {
     /** Ends all statements, and completes when no engine process is left. */
     public CompletionStage<?> close() {
         named.close();
-        return CompletableFuture.allOf(Stream.of(queries, subscriptions, namedPool, isolatedPool)
+        return CompletableFuture.allOf(Stream.of(queries, subscriptions, namedPool)
                 .map(pool -> pool.close().toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     }

@@ -1,5 +1,7 @@
 package akkord.protocol.services.sql;
 
+import java.util.Collections;
+import akkord.protocol.grpc.v1.FoundRecord;
 import akkord.protocol.grpc.engine.TableNames;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -129,13 +131,15 @@ final class TopicReads implements EngineCalls {
 
     private SinkQueueWithCancel<QueryResponse> open(NodeCall call, ActorSystem<?> system) {
         SinkQueueWithCancel<QueryResponse> query = caller.service(Query.class)
-                .query(call.getQuery())
+                .query(call.getQuery()).map(response -> call.getOnlyCounts() ? emptied(response) : response)
                 .runWith(Sink.<QueryResponse>queue().withAttributes(Attributes.inputBuffer(1, 1)), system);
         queries.put(call.getId(), query);
         return query;
     }
 
-    private TableNames readableTopics() { TableNames.Builder names = TableNames.newBuilder();
+    private static QueryResponse emptied(QueryResponse response) { return response.toBuilder().clearRecords().addAllRecords(Collections.nCopies(response.getRecordsCount(), FoundRecord.getDefaultInstance())).build(); }
+
+private TableNames readableTopics() { TableNames.Builder names = TableNames.newBuilder();
 for (TopicImage topic : context.metadata().image().topics().values()) {
 if (InternalTopics.includes(topic) || !rights.allows(Operation.READ, Resource.topic(topic.name()))) continue;
 names.addAll(topic.name()); if (ViewStatement.isView(topic)) names.addViews(topic.name()); } return names.build(); }

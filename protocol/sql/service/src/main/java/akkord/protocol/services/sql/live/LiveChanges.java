@@ -60,7 +60,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
         LiveDefinition.Builder definition = LiveDefinition.newBuilder()
                 .setTimeZone(request.getTimeZone())
                 .setOptions(LiveStatement.usual(context.settings().live().lateness(), true))
-                .setOutputTopic(statement.topic())
+                .setOutputTopic(statement.topic()).setHasLevelFiveResults(context.metadata().image().allows(Feature.SQL_TABLES))
                 .setOwner(owner.principal())
                 .setOwnerHasPassword(context.hasPassword(owner))
                 .setOwnerAddress(ByteString.copyFrom(owner.address().getAddress()));
@@ -96,7 +96,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) 
                 .setOwner(caller.caller().principal())
                 .setOwnerHasPassword(context.hasPassword(caller.caller()))
                 .setOwnerAddress(ByteString.copyFrom(caller.caller().address().getAddress()));
-        boolean keepsText = statement.select().isBlank();
+        boolean keepsText = statement.select().isBlank(); if (!keepsText) definition.setHasLevelFiveResults(true);
         LiveCheckpoint start =
                 check(name, definition, statement.options(), keepsText ? before.getSelect() : statement.select());
         boolean goesOn = !statement.options().containsKey("start");

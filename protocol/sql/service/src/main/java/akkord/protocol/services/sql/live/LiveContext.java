@@ -20,8 +20,7 @@ import java.util.function.Function;
  *
  * @param services the guarded services for a caller that has no connection
  * @param checking runs a statement in a process of its own
- * @param running runs it in the process that named queries share
- * @param isolated runs a named query that has needed too much memory in a process of its own
+ * @param running runs it in one of the processes of named queries
  */
 public record LiveContext(
         ActorSystem<?> system,
@@ -34,8 +33,7 @@ public record LiveContext(
         ProduceQuota quota,
         Function<Caller, CallerServices> services,
         BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> checking,
-        BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> running,
-        BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> isolated) {
+        BiFunction<CallerServices, RunStatement.Builder, Source<FromEngine, ?>> running) {
 
     /** Results are written with the node's rights, so the guard of the services does not count them. */
     @FunctionalInterface

@@ -123,10 +123,10 @@ final class LiveRunner {
                 .setRequest(SqlRequest.newBuilder()
                         .setStatement(definition.getSelect())
                         .setTimeZone(definition.getTimeZone()))
-                .setLive(definition.getOptions())
+                .setLive(definition.getOptions()).setHasExceededMemory(isIsolated)
                 .setTarget(new LiveTopics(context).target(name, definition))
                 .setCheckpoint(status.getCheckpoint());
-        SinkQueueWithCancel<FromEngine> outputs = (isIsolated ? context.isolated() : context.running())
+        SinkQueueWithCancel<FromEngine> outputs = context.running()
                 .apply(context.services().apply(owner(definition)), statement)
                 .runWith(Sink.<FromEngine>queue().withAttributes(Attributes.inputBuffer(1, 1)), context.system());
         try {

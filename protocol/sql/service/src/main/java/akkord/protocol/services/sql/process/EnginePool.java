@@ -1,5 +1,6 @@
 package akkord.protocol.services.sql.process;
 
+import java.util.Comparator;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.sql.SqlFailure;
@@ -21,16 +22,18 @@ import org.jspecify.annotations.Nullable;
 public final class EnginePool {
 
     /**
-     * @param statementsEach how many statements share a process
+     * @param processes how many isolated statements get a process of their own. The other statements share one more.
+ * @param statements how many run at a time
      * @param waitingMax how many more may wait for one
      * @param setting the name of the limit, for the error
      */
-    public record Size(int processes, int statementsEach, int waitingMax, String setting) {}
+    public record Size(int processes, int statements, int waitingMax, String setting) {}
 
-    private static final class Slot {
+    private record Turn(boolean isIsolated, CompletableFuture<EngineProcess> process) {}
+
+private static final class Slot {
         final EngineProcess process;
-        int statements;
-        Cancellable idleTimer = Cancellable.alreadyCancelled();
+        int statements; boolean isIsolated; Cancellable idleTimer = Cancellable.alreadyCancelled();
 
         Slot(EngineProcess process) {
             this.process = process;
@@ -42,7 +45,7 @@ public final class EnginePool {
     private final Path folder;
     private final Size size;
     private final List<Slot> slots = new ArrayList<>();
-    private final Deque<CompletableFuture<EngineProcess>> waiting = new ArrayDeque<>();
+    private final Deque<Turn> waiting = new ArrayDeque<>();
     private long started;
     private boolean isClosed;
 
@@ -60,14 +63,14 @@ public final class EnginePool {
     }
 
     /** Call {@link #release} once for the result. Cancelling the future gives up the wait. */
-    synchronized CompletableFuture<EngineProcess> acquire() {
+    synchronized CompletableFuture<EngineProcess> acquire(boolean isIsolated) {
         if (isClosed) return CompletableFuture.failedFuture(stopping());
-        waiting.removeIf(CompletableFuture::isDone);
-        EngineProcess free = waiting.isEmpty() ? take() : null;
+        waiting.removeIf(turn -> turn.process().isDone());
+        EngineProcess free = waiting.isEmpty() ? take(isIsolated) : null;
         if (free != null) return CompletableFuture.completedFuture(free);
         if (waiting.size() >= size.waitingMax()) return CompletableFuture.failedFuture(busy());
         CompletableFuture<EngineProcess> turn = new CompletableFuture<>();
-        waiting.add(turn);
+        waiting.add(new Turn(isIsolated, turn));
         Cancellable timer = schedule(command.settings().waitMax(), () -> turn.completeExceptionally(busy()));
         turn.whenComplete((process, failure) -> timer.cancel());
         return turn;
@@ -85,8 +88,8 @@ public final class EnginePool {
     /** Kills all processes, and completes when they and their folders are gone. */
     public synchronized CompletionStage<Void> close() {
         isClosed = true;
-        for (CompletableFuture<EngineProcess> turn : waiting)
-            system.executionContext().execute(() -> turn.completeExceptionally(stopping()));
+        for (Turn turn : waiting)
+            system.executionContext().execute(() -> turn.process().completeExceptionally(stopping()));
         waiting.clear();
         slots.forEach(slot -> slot.process.kill(stopping()));
         return CompletableFuture.allOf(
@@ -101,12 +104,15 @@ public final class EnginePool {
         return system.scheduler().scheduleOnce(delay, task, system.executionContext());
     }
 
-    private @Nullable EngineProcess take() {
-        Slot chosen = slots.stream()
-                .filter(slot -> slot.statements < size.statementsEach() && slot.process.isAlive())
-                .findFirst()
-                .orElseGet(() -> slots.size() < size.processes() ? start() : null);
-        if (chosen == null) return null;
+    private @Nullable EngineProcess take(boolean isIsolated) {
+if (slots.stream().mapToInt(slot -> slot.statements).sum() >= size.statements()) return null;
+List<Slot> alike = slots.stream().filter(slot -> slot.isIsolated == isIsolated).toList();
+Slot chosen = alike.stream().filter(slot -> slot.process.isAlive()).min(Comparator.comparingInt(slot -> slot.statements)).orElse(null);
+if (chosen == null || chosen.statements > 0) {
+if (alike.size() < (isIsolated ? size.processes() : 1)) chosen = start();
+// A process that is ending makes room for a new one.
+else if (chosen == null || alike.stream().anyMatch(slot -> !slot.process.isAlive())) return null; }
+chosen.isIsolated = isIsolated;
         chosen.statements++;
         chosen.idleTimer.cancel();
         return chosen.process;
@@ -132,13 +138,13 @@ public final class EnginePool {
 
     private void serveWaiting() {
         while (!waiting.isEmpty()) {
-            if (waiting.peek().isDone()) {
+            if (waiting.element().process().isDone()) {
                 waiting.remove();
                 continue;
             }
-            EngineProcess free = take();
+            EngineProcess free = take(waiting.element().isIsolated());
             if (free == null) return;
-            CompletableFuture<EngineProcess> turn = waiting.remove();
+            CompletableFuture<EngineProcess> turn = waiting.remove().process();
             system.executionContext().execute(() -> {
                 if (!turn.complete(free)) release(free);
             });
@@ -148,7 +154,7 @@ public final class EnginePool {
     private SqlFailure busy() {
         return new SqlFailure(
                 SqlState.INSUFFICIENT_RESOURCES,
-                "this node already runs " + size.processes() * size.statementsEach() + " such statements ("
+                "this node already runs " + size.statements() + " such statements ("
                         + size.setting() + "): try again later, or at another node");
     }
 
