@@ -58,7 +58,7 @@ final class ResultTable {
             return Optional.empty();
         } catch (DuckSession.Failed failed) {
             SqlFailure failure = planner.explain(failed);
-            if (!failure.state().code().matches("2[12].*")) throw failed;
+            if (!failure.state().code().matches("(0A|2[12]|42).*")) throw failed;
             return Optional.of(failure.getMessage());
         }
     }
