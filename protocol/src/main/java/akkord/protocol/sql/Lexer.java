@@ -58,7 +58,7 @@ public final class Lexer {
     private void next() {
         int start = at;
         char first = sql.charAt(at);
-        if (first <= ' ') at++;
+        if (first <= ' ' || Character.isSpaceChar(first)) at++;
         else if (sql.startsWith("--", at)) while (at < sql.length() && peek(0) != '\n' && peek(0) != '\r') at++;
         else if (sql.startsWith("/*", at)) comment();
         else if (first == '\'') quoted(Kind.STRING, start, false);
@@ -198,6 +198,6 @@ public final class Lexer {
     }
 
     private static boolean isLetter(char one) {
-        return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || one == '_' || one >= 0x80;
+        return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || one == '_' || (one >= 0x80 && !Character.isSpaceChar(one));
     }
 }

@@ -94,4 +94,23 @@ query.run(writing("t", "b={'n':7}", "b="));
 
 assertThat(node.read("out")).containsExactly("{'half':3}", "b={'half':3.5}", "b=");
 assertThat(node.log("out")).extracting(FetchedRecord::getTimestampMs).containsExactly(0L, 4000L, 5000L); }
+
+@Test void aTableDeletesRowsThatShareAKeyOrAreTooLargeAndGoesOn() {
+node.write("t", "1={'mail':'a','note':'x'}", "2={'mail':'b','note':'x'}");
+NamedQuery query = new NamedQuery(node, "SELECT mail, note FROM latest.t");
+query.statement.getTargetBuilder().setKeyColumn("mail").getResultsBuilder().setBatchBytesMax(1000);
+
+query.run(writing("t", "3={'mail':'a'}", "2={'mail':'b','note':'" + "x".repeat(1000) + "'}", "4={'mail':'c'}"));
+
+assertThat(node.rows("SELECT mail FROM out")).containsExactly("c");
+assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(3); }
+
+@Test void aWindowThatOutlastsItsTopicsRetentionGetsAWarning() {
+node.write("t", "{}"); node.topic("t").setRetentionMs(3_600_000);
+NamedQuery query = new NamedQuery(node, "SELECT count(*) FROM tumble(t, _timestamp, interval '1 day') GROUP BY window_end");
+query.statement.setChecksReplay(true).getRequestBuilder().setDescribeOnly(true);
+
+node.run(query.statement, output -> true);
+
+assertThat(node.notices).singleElement().asString().contains("retention.ms to at least 86700000"); }
 }

@@ -67,4 +67,8 @@ node.schema = "";
 
 assertThat(node.rows("DESCRIBE pay")).hasSize(6).allMatch(column -> column.startsWith("_"));
 assertThat(node.rows("SELECT column_name FROM information_schema.columns")).contains("items").doesNotContain("salary"); }
+
+@Test void pastedSpacesSeparateWordsAndSeparateAccentsGetANotice() {
+assertThat(node.rows("SELECT\u00a0n FROM orders WHERE _key IN ('a', 'Zu\u0308rich')")).containsExactly("5");
+assertThat(node.notices).singleElement().asString().contains("accent"); }
 }

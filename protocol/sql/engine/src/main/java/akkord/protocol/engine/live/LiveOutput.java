@@ -46,7 +46,7 @@ final class LiveOutput {
     private final Optional<ResultRecords> records;
     private final int key;
     private Problems counts = new Problems("");
-    private long written; private long deleted;
+    private long written; private long repeatedRows; private long deleted;
 
     LiveOutput(
             DuckSession duck,
@@ -186,27 +186,16 @@ void table(Problems problems, Optional<String> groups, Runnable commit) {
                 + " AS __key, left(md5(CAST(r AS VARCHAR)), 16) AS __digest FROM " + ResultTable.NAME + " r");
         String keyNames = plan.tableKey.orElseThrow().stream().map(i -> "c" + i).collect(Collectors.joining(", "));
 String before = "FROM __written" + groups.map(query -> " WHERE __key IN (SELECT " + keyText + " FROM (" + query + ") g(" + keyNames + "))").orElse("");
-String repeated = duck.value("SELECT __key FROM __now GROUP BY 1 HAVING count(*) > 1 LIMIT 1");
-        if (repeated != null)
-            throw new SqlFailure(
-                    SqlState.CARDINALITY_VIOLATION,
-                    "several rows of the table have the key "
-                            + com.google.common.base.Ascii.truncate(repeated, 100, "...")
-                            + ": ALTER LIVE QUERY can name another");
+dropRepeatedKeys(problems);
         Consumer<Long> mayCommit = count -> {
             if (count % TRANSACTION_ROWS != 0) return;
             records.orElseThrow().flush();
             commit.run();
         };
         java.util.concurrent.atomic.AtomicLong changes = new java.util.concurrent.atomic.AtomicLong();
-        read(problems, "FROM __now ANTI JOIN __written USING (__key, __digest)", row -> {
-            write(
-                    NewRecord.newBuilder()
-                            .setKey(ByteString.copyFromUtf8(last(row, 2)))
-                            .addHeaders(Skipped.header(ROW_HEADER, target.getName() + " " + last(row, 1))),
-                    row,
-                    -1,
-                    null);
+        read(problems, "FROM __now ANTI JOIN __written USING (__key, __digest)", row -> { NewRecord.Builder keyed = NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(last(row, 2)));
+// A row that the topic refuses must not leave its earlier value standing.
+if (!write(keyed.clone().addHeaders(Skipped.header(ROW_HEADER, target.getName() + " " + last(row, 1))), row, -1, null)) write(keyed, null, -1, null);
             mayCommit.accept(changes.incrementAndGet());
         });
         duck.query("SELECT __key FROM (" + before + ") ANTI JOIN __now USING (__key)", row -> {
@@ -219,7 +208,13 @@ duck.execute("INSERT INTO __written SELECT __key, __digest FROM __now");
 deleted = duck.reclaim("__written", deleted);
     }
 
-    /** The column by which SQL can look a table's rows up; {@code _key} if the key is not one column's plain text. */
+    /** Leaves out all rows that share their key, since none of them is the key's value. */
+private void dropRepeatedKeys(Problems problems) {
+long rowsNow = duck.execute("DELETE FROM __now WHERE __key IN (SELECT __key FROM __now GROUP BY 1 HAVING count(*) > 1)");
+problems.add("been skipped: several rows of the table have their key, and ALTER LIVE QUERY can name another", rowsNow - repeatedRows);
+repeatedRows = rowsNow; }
+
+/** The column by which SQL can look a table's rows up; {@code _key} if the key is not one column's plain text. */
     String lookupColumn() {
         List<Integer> keys = plan.tableKey.orElseThrow();
         return keys.size() == 1 && columns.get(keys.get(0)).getType().matches("text|int.|numeric|uuid|date")
@@ -249,7 +244,8 @@ deleted = duck.reclaim("__written", deleted);
         return row.getValues(row.getValuesCount() - fromTheEnd).getText();
     }
 
-    private void write(NewRecord.Builder record, @Nullable SqlRow row, int partition, @Nullable FetchedRecord source) {
+    /** Returns whether the topic takes the record. */
+private boolean write(NewRecord.Builder record, @Nullable SqlRow row, int partition, @Nullable FetchedRecord source) {
         Optional<String> refusal = records.orElseThrow().write(record, row, partition, key < 0 && plan.sources.size() == 1 && plan.sources.get(0).topic().spans().size() == target.getResults().getPartitions());
         if (refusal.isEmpty()) written++;
         else
@@ -264,6 +260,6 @@ deleted = duck.reclaim("__written", deleted);
                                                     ? ByteString.EMPTY
                                                     : records.get().json(row, true))
                                     .build(),
-                    refusal.get());
+                    refusal.get()); return refusal.isEmpty();
     }
 }

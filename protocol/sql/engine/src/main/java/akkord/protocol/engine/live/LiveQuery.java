@@ -108,7 +108,7 @@ private void checkReplay(LivePlan.Source source) {
         long neededMillis = source.windows().get().window().size() / 1000
                 + statement.getLive().getLatenessMs()
                 + RESTART_MILLIS;
-        if (source.topic().compactionLagMillis().orElse(Long.MAX_VALUE) < neededMillis)
+        if (source.topic().retentionMillis() < neededMillis) link.respond(SqlResponse.newBuilder().setNotice(SqlNotice.newBuilder().setMessage("retention of the topic \"" + source.topic().name() + "\" deletes records of open windows, which would be missing after a restart: set its retention.ms to at least " + neededMillis + ", or GROUP BY date_trunc(...) without a window, whose totals are stored"))); if (source.topic().compactionLagMillis().orElse(Long.MAX_VALUE) < neededMillis)
             throw new SqlFailure(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                             "compaction of the topic \"" + source.topic().name()

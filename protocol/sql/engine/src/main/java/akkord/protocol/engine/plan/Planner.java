@@ -1,7 +1,9 @@
 package akkord.protocol.engine.plan;
 
+import akkord.protocol.sql.Lexer;
 import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.sql.SqlState;
+import java.text.Normalizer;
 import java.util.HashSet;
 import akkord.protocol.engine.catalog.Catalog;
 import akkord.protocol.engine.dialect.ErrorDialect;
@@ -106,7 +108,8 @@ public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) {
 
 /** Returns the warnings about how the statement has read its topics so far. */
 public List<SqlNotice> notices() { List<SqlNotice> notices = new ArrayList<>(topics.notices());
-if (needsIntegers) notices.add(SqlNotice.newBuilder().setMessage("the statement needs an integer quotient, so all its divisions of whole numbers drop the fraction; write div(a, b) where that is meant").build());
+if (Lexer.tokens(request.getStatement()).stream().anyMatch(token -> token.text().contains("\u00a0") || !Normalizer.isNormalized(token.text(), Normalizer.Form.NFC)))
+notices.add(SqlNotice.newBuilder().setMessage("a text in the statement has a no-break space or an accent as a separate character, and equals only a text that has too").build()); if (needsIntegers) notices.add(SqlNotice.newBuilder().setMessage("the statement needs an integer quotient, so all its divisions of whole numbers drop the fraction; write div(a, b) where that is meant").build());
 return notices; }
 
     public TopicSnapshot topic(String name) {

@@ -119,7 +119,9 @@ public boolean hasOpenTransaction() {
         return state.getPartitionsList().stream().anyMatch(OffsetSpan::getHasOpenTransaction);
     }
 
-    /** How long a tombstone stays at least. */
+    public long retentionMillis() { return state.hasRetentionMs() ? state.getRetentionMs() : Long.MAX_VALUE; }
+
+/** How long a tombstone stays at least. */
     public long deleteRetentionMillis() {
         return state.hasCompactionLagMs() ? state.getDeleteRetentionMs() : Long.MAX_VALUE;
     }

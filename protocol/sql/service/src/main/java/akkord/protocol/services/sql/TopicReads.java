@@ -163,7 +163,7 @@ names.addAll(topic.name()); if (ViewStatement.isView(topic)) names.addViews(topi
             if (settings.cleanupPolicy().compacts())
                 state.setCompactionLagMs(settings.compaction().minLagMillis())
                         .setDeleteRetentionMs(settings.compaction().deleteRetentionMillis());
-            SchemaValidation validation = SchemaValidation.of(topic.config());
+            if (settings.cleanupPolicy().deletes() && settings.retentionMillis() >= 0) state.setRetentionMs(settings.retentionMillis()); SchemaValidation validation = SchemaValidation.of(topic.config());
             state.setDeclaredColumns(topic.config().getOrDefault(SqlTableSettings.COLUMNS, ""))
                     .setKeyColumn(topic.config().getOrDefault(SqlTableSettings.KEY, ""))
                     .setView(topic.config().getOrDefault(SqlTableSettings.VIEW, "")).setRequiresJsonSchema(

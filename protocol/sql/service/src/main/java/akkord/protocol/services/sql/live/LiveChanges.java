@@ -1,5 +1,7 @@
 package akkord.protocol.services.sql.live;
 
+import akkord.protocol.grpc.v1.SqlNotice;
+import java.util.function.Consumer;
 import akkord.protocol.services.sql.process.SqlErrors;
 import akkord.protocol.config.SqlTableSettings;
 import static akkord.protocol.services.sql.live.LiveStore.await;
@@ -37,7 +39,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, pauses, resumes and drops named live queries for one caller. Its methods block. */
-record LiveChanges(LiveContext context, LiveStore store, CallerServices caller) {
+record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, Consumer<SqlNotice> notices) {
 
     /** A change fails if another node changes a definition at the same time. */
     private static final int ATTEMPTS = 5;
@@ -241,7 +243,7 @@ throw new SqlFailure(SqlState.WRONG_OBJECT_TYPE, "a live query cannot write into
             if (output.getResponse().hasError()) throw SqlErrors.of(output.getResponse().getError());
             if (output.getResponse().hasColumns())
                 checkColumns(output.getResponse().getColumns().getColumnsList());
-            if (output.hasCheckpoint()) start = output.getCheckpoint();
+            if (output.getResponse().hasNotice()) notices.accept(output.getResponse().getNotice()); if (output.hasCheckpoint()) start = output.getCheckpoint();
         }
         if (Stream.concat(Stream.of(start), start.getMoreSourcesList().stream())
                 .anyMatch(source -> written.contains(source.getTopic())))

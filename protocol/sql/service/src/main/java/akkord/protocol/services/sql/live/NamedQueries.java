@@ -109,7 +109,7 @@ public final class NamedQueries {
 
     private List<SqlResponse> responses(LiveStatement statement, SqlRequest request, CallerServices caller)
             throws InterruptedException {
-        LiveChanges changes = new LiveChanges(context, store, caller);
+        List<SqlNotice> notices = new ArrayList<>(); LiveChanges changes = new LiveChanges(context, store, caller, notices::add);
         List<SqlResponse> responses = new ArrayList<>();
         SqlColumns columns = statement instanceof LiveStatement.Show show
                 ? LiveListing.columns(show)
@@ -118,15 +118,14 @@ public final class NamedQueries {
         SqlDone.Builder done = SqlDone.newBuilder();
         if (request.getDescribeOnly()) done.setCommand("DESCRIBE");
         else if (statement instanceof LiveStatement.Show show) {
-            List<SqlNotice> notices = new ArrayList<>();
+            
             SqlRows rows = new LiveListing(context, store, changes).rows(show, notices::add);
             if (rows.getRowsCount() > 0)
                 responses.add(SqlResponse.newBuilder().setRows(rows).build());
-            notices.forEach(notice ->
-                    responses.add(SqlResponse.newBuilder().setNotice(notice).build()));
+            
             done.setCommand("SELECT").setRows(rows.getRowsCount());
         } else done.setCommand(change(statement, request, changes) + " LIVE QUERY");
-        responses.add(SqlResponse.newBuilder().setDone(done).build());
+        notices.forEach(notice -> responses.add(SqlResponse.newBuilder().setNotice(notice).build())); responses.add(SqlResponse.newBuilder().setDone(done).build());
         return responses;
     }
 
