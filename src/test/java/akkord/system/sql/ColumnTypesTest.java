@@ -64,23 +64,41 @@ class ColumnTypesTest {
         assertThat(Rows.of(sql, "SELECT other FROM typed")).containsExactly("1");
     }
 
-    @Test void viewsAreCreatedReplacedAndDroppedWithoutHarmToRecords() throws Exception {
-node.topic("viewed", "{'n':5}");
-Rows.run(sql, "CREATE VIEW doubled (twice) AS SELECT 2 * n FROM viewed; CREATE VIEW above AS SELECT * FROM doubled");
-assertThat(Rows.of(sql, "SELECT twice FROM above")).containsExactly("10");
-Rows.run(sql, "CREATE OR REPLACE VIEW doubled AS SELECT -n AS twice FROM viewed");
-assertThat(Rows.of(sql, "SELECT twice FROM above")).containsExactly("-5");
+    @Test
+    void viewsAreCreatedReplacedAndDroppedWithoutHarmToRecords() throws Exception {
+        node.topic("viewed", "{'n':5}");
+        Rows.run(
+                sql,
+                "CREATE VIEW doubled (twice) AS SELECT 2 * n FROM viewed; CREATE VIEW above AS SELECT * FROM doubled");
+        assertThat(Rows.of(sql, "SELECT twice FROM above")).containsExactly("10");
+        Rows.run(sql, "CREATE OR REPLACE VIEW doubled AS SELECT -n AS twice FROM viewed");
+        assertThat(Rows.of(sql, "SELECT twice FROM above")).containsExactly("-5");
 
-assertThat(Rows.error(sql, "CREATE VIEW v AS SELECT m FROM viewed").getPosition()).isEqualTo(25);
-Map.of("CREATE VIEW above AS SELECT 1", "42710", "CREATE OR REPLACE VIEW doubled AS SELECT * FROM above", "42P17", "CREATE OR REPLACE VIEW viewed AS SELECT 1", "42809", "DROP VIEW viewed", "42809", "DROP TABLE above", "42809")
-.forEach((statement, state) -> assertThat(Rows.error(sql, statement).getSQLState()).as(statement).isEqualTo(state));
+        assertThat(Rows.error(sql, "CREATE VIEW v AS SELECT m FROM viewed").getPosition())
+                .isEqualTo(25);
+        Map.of(
+                        "CREATE VIEW above AS SELECT 1",
+                        "42710",
+                        "CREATE OR REPLACE VIEW doubled AS SELECT * FROM above",
+                        "42P17",
+                        "CREATE OR REPLACE VIEW viewed AS SELECT 1",
+                        "42809",
+                        "DROP VIEW viewed",
+                        "42809",
+                        "DROP TABLE above",
+                        "42809")
+                .forEach((statement, state) -> assertThat(
+                                Rows.error(sql, statement).getSQLState())
+                        .as(statement)
+                        .isEqualTo(state));
 
-node.write(List.of(ProducerRecord.of("above", "{}")));
-Rows.run(sql, "DROP VIEW above; DROP VIEW doubled; DROP VIEW IF EXISTS doubled");
-assertThat(Rows.of(sql, "SHOW TABLES")).doesNotContain("doubled");
-assertThat(Rows.of(sql, "SELECT _value FROM above")).containsExactly("{}"); }
+        node.write(List.of(ProducerRecord.of("above", "{}")));
+        Rows.run(sql, "DROP VIEW above; DROP VIEW doubled; DROP VIEW IF EXISTS doubled");
+        assertThat(Rows.of(sql, "SHOW TABLES")).doesNotContain("doubled");
+        assertThat(Rows.of(sql, "SELECT _value FROM above")).containsExactly("{}");
+    }
 
-@Test
+    @Test
     void olderRecordsGetTheNamesAndDefaultsOfTheLatestSchema() throws Exception {
         String avro = "{'type':'record','name':'Payment','fields':[%s]}";
         produce("payments", "1.avsc", avro.formatted("{'name':'amount','type':'int'}"), "{'amount':10}");
@@ -91,8 +109,12 @@ assertThat(Rows.of(sql, "SELECT _value FROM above")).containsExactly("{}"); }
                 avro.formatted(
                         "{'name':'total','aliases':['amount'],'type':'long'},{'name':'currency','type':'string','default':'EUR'}"),
                 "{'total':20,'currency':'CHF'}");
-        assertThat(Rows.of(sql, "SELECT total, currency FROM payments")).containsExactly("10|EUR", "20|CHF"); assertThat(Rows.of(sql, "SELECT coalesce(total, amount) FROM payments")).containsExactly("10", "20");
-assertThat(Rows.warnings(sql, "SELECT amount FROM payments")).singleElement().asString().contains("renamed");
+        assertThat(Rows.of(sql, "SELECT total, currency FROM payments")).containsExactly("10|EUR", "20|CHF");
+        assertThat(Rows.of(sql, "SELECT coalesce(total, amount) FROM payments")).containsExactly("10", "20");
+        assertThat(Rows.warnings(sql, "SELECT amount FROM payments"))
+                .singleElement()
+                .asString()
+                .contains("renamed");
 
         String proto = "syntax = 'proto3'; message Refund { %s }";
         produce("refunds", "1.proto", proto.formatted("int32 amount = 1;"), "{'amount':10}");

@@ -267,7 +267,8 @@ class LiveQueriesTest {
                 .children()
                 .filter(engine -> engine.info().commandLine().orElse("").contains("sql-temp/named"))
                 .toList();
-        assertThat(named).isNotEmpty(); named.forEach(ProcessHandle::destroyForcibly);
+        assertThat(named).isNotEmpty();
+        named.forEach(ProcessHandle::destroyForcibly);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package akkord.system.sql;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.client.Admin;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Named live queries of each kind over generated clicks, whose results must equal the same queries at rest. The clicks come in
@@ -43,16 +43,20 @@ public final class LiveScenario {
             "filtered", "SELECT _timestamp AS window_end, visitor, 2 * ms AS twice FROM clicks WHERE page = 'p0'");
 
     /** Running totals, of all groups and of the first. A click that counted twice or not at all would stay in their sums. */
-private static final List<Map.Entry<String, String>> TABLES = List.of(
-Map.entry("page_totals", "SELECT page, count(*) AS clicks, sum(ms) AS ms FROM clicks GROUP BY page"),
-Map.entry("top_pages", "SELECT page, count(*) AS clicks, sum(ms) AS ms FROM clicks GROUP BY page ORDER BY 3 DESC, 1 LIMIT 2"));
+    private static final List<Map.Entry<String, String>> TABLES = List.of(
+            Map.entry("page_totals", "SELECT page, count(*) AS clicks, sum(ms) AS ms FROM clicks GROUP BY page"),
+            Map.entry(
+                    "top_pages",
+                    "SELECT page, count(*) AS clicks, sum(ms) AS ms FROM clicks GROUP BY page ORDER BY 3 DESC, 1 LIMIT 2"));
 
-private final long seed = Long.getLong("seed", 1);
+    private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
     private int bursts;
 
     public static List<String> names() {
-        return Stream.concat(QUERIES.keySet().stream(), TABLES.stream().map(Map.Entry::getKey)).sorted().toList();
+        return Stream.concat(QUERIES.keySet().stream(), TABLES.stream().map(Map.Entry::getKey))
+                .sorted()
+                .toList();
     }
 
     public void start(RunningNode node) throws Exception {
@@ -70,7 +74,8 @@ private final long seed = Long.getLong("seed", 1);
                         .toList());
         burst(node);
         QUERIES.forEach((name, query) ->
-                sql(node, "CREATE LIVE QUERY " + name + " WITH (lateness = '9 minutes', idle = '500 ms') AS " + query)); for (var table : TABLES) sql(node, "CREATE LIVE QUERY " + table.getKey() + " AS " + table.getValue());
+                sql(node, "CREATE LIVE QUERY " + name + " WITH (lateness = '9 minutes', idle = '500 ms') AS " + query));
+        for (var table : TABLES) sql(node, "CREATE LIVE QUERY " + table.getKey() + " AS " + table.getValue());
     }
 
     public void burst(RunningNode node) throws Exception {
@@ -100,12 +105,15 @@ private final long seed = Long.getLong("seed", 1);
     public void assertSameAsAtRest(RunningNode node) throws Exception {
         SqlNode.write(Akkord.at(node.server()), List.of(click(START.plus(Duration.ofDays(1)))));
         for (var table : TABLES) {
-List<String> atRest = sql(node, "SELECT * FROM (" + table.getValue() + ") ORDER BY 1");
-Eventually.holds(table.getKey() + " is " + atRest, WITHIN, () -> {
-var rows = node.run("sql", "SELECT page, clicks, ms FROM " + table.getKey() + " ORDER BY 1", "--output=json");
-if (rows.out().lines().toList().equals(atRest)) return true;
-throw new IllegalStateException(rows.toString()); }); }
-for (String name : QUERIES.keySet()) {
+            List<String> atRest = sql(node, "SELECT * FROM (" + table.getValue() + ") ORDER BY 1");
+            Eventually.holds(table.getKey() + " is " + atRest, WITHIN, () -> {
+                var rows = node.run(
+                        "sql", "SELECT page, clicks, ms FROM " + table.getKey() + " ORDER BY 1", "--output=json");
+                if (rows.out().lines().toList().equals(atRest)) return true;
+                throw new IllegalStateException(rows.toString());
+            });
+        }
+        for (String name : QUERIES.keySet()) {
             String early = " WHERE window_end::timestamptz < '2026-01-01 12:00Z'";
             List<String> atRest = sql(node, "SELECT * FROM (" + QUERIES.get(name) + ")" + early);
             String written = "SELECT _value::json AS v FROM " + name + early;

@@ -34,13 +34,15 @@ final class OddArguments {
                     List.of("2024-02-29 23:59:59.999+00", "1969-12-31 12:00:00+00", "2026-03-29 00:30:00+00"),
             "interval", List.of("1 day", "1 month", "90 minutes"),
             "json", List.of("{\"a\":{\"b\":1.50},\"\":null,\"12\":\"x\"}", "[1,\"a\",null,[]]", "\"a\"", "null"));
-    private static final Map<String, List<String>> VALUES = com.google.common.collect.ImmutableMap.<String, List<String>>builder().putAll(SCALARS)
-.put("numeric", List.of("0", "1", "-1", "0.5", "2.5", "-2.75", "1234.5678"))
-.put("time without time zone", List.of("00:00:00", "12:30:00.5", "23:59:59"))
-.put("integer[]", List.of("{}", "{1}", "{3,1,1}", "{2,NULL}"))
-.build();
+    private static final Map<String, List<String>> VALUES =
+            com.google.common.collect.ImmutableMap.<String, List<String>>builder()
+                    .putAll(SCALARS)
+                    .put("numeric", List.of("0", "1", "-1", "0.5", "2.5", "-2.75", "1234.5678"))
+                    .put("time without time zone", List.of("00:00:00", "12:30:00.5", "23:59:59"))
+                    .put("integer[]", List.of("{}", "{1}", "{3,1,1}", "{2,NULL}"))
+                    .build();
 
-/** Each row has an expression with $1, $2 and so on, and the types of those. Functions behind operators are left out. */
+    /** Each row has an expression with $1, $2 and so on, and the types of those. Functions behind operators are left out. */
     private static final String SIGNATURES = """
   SELECT quote_ident(proname) || '(' || (SELECT string_agg('$' || n, ', ') FROM generate_series(1, pronargs) n) || ')', oidvectortypes(proargtypes)
   FROM pg_proc p WHERE prokind = 'f' AND provolatile <> 'v' AND NOT proretset AND pronargs > 0 AND pronamespace = 11
@@ -86,8 +88,11 @@ final class OddArguments {
         Map<String, String> differences = new TreeMap<>();
         for (String signature : Rows.of(oracle, SIGNATURES)) {
             String expression = signature.substring(0, signature.lastIndexOf('|'));
-            List<String> types =
-                    List.of(signature.substring(signature.lastIndexOf('|') + 1).replaceAll("any(compatible)?array", "integer[]").replaceAll("any(element|compatible|nonarray)", "integer").split(", "));
+            List<String> types = List.of(signature
+                    .substring(signature.lastIndexOf('|') + 1)
+                    .replaceAll("any(compatible)?array", "integer[]")
+                    .replaceAll("any(element|compatible|nonarray)", "integer")
+                    .split(", "));
             if (VALUES.keySet().containsAll(types))
                 compare(expression, types).ifPresent(found -> differences.putIfAbsent(expression, found));
         }
@@ -154,7 +159,9 @@ final class OddArguments {
     private static boolean isSame(String expected, String actual) {
         Double a = com.google.common.primitives.Doubles.tryParse(expected);
         Double b = com.google.common.primitives.Doubles.tryParse(actual);
-        return expected.equals(actual)
+        // DuckDB prints no seconds in the offset of a local mean time.
+        return expected.replaceFirst("(:\\d\\d[.\\d]*\\+\\d\\d:\\d\\d):\\d\\d$", "$1")
+                        .equals(actual)
                 || (a != null && b != null && Math.abs(a - b) <= 1e-11 * Math.max(1, Math.abs(a)));
     }
 }

@@ -249,13 +249,23 @@ class PostgresProtocolTest {
                 .succeeded();
     }
 
-    @Test @Tag("faults") void sqlAlchemyReflectsAndQueriesATopic() throws Exception {
-Path python = CondaForge.installed("sqlalchemy", "sqlalchemy=2.1.4", "psycopg=3.3.3").resolve("python");
-node.topic("by_alchemy", "{'n':1,'doc':{'a':7}}", "{'n':2}", "{'n':3}");
+    @Test
+    @Tag("faults")
+    void sqlAlchemyReflectsAndQueriesATopic() throws Exception {
+        Path python = CondaForge.installed("sqlalchemy", "sqlalchemy=2.1.4", "psycopg=3.3.3")
+                .resolve("python");
+        node.topic("by_alchemy", "{'n':1,'doc':{'a':7}}", "{'n':2}", "{'n':3}");
 
-Ran.of(node.libpq(python.toString(), "-B", Akkord.home().resolve("src/test/clients/sql/with_sqlalchemy.py").toString())).succeeded(); }
+        Ran.of(node.libpq(
+                        python.toString(),
+                        "-B",
+                        Akkord.home()
+                                .resolve("src/test/clients/sql/with_sqlalchemy.py")
+                                .toString()))
+                .succeeded();
+    }
 
-private String answerTo(byte[] request) throws Exception {
+    private String answerTo(byte[] request) throws Exception {
         try (Socket socket = new Socket("127.0.0.1", node.port)) {
             socket.setSoTimeout(60_000);
             socket.getOutputStream().write(request);

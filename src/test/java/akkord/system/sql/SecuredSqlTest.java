@@ -224,17 +224,29 @@ class SecuredSqlTest {
         }
     }
 
-    @Test @EnabledOnOs(OS.LINUX)
-void aLiveQueryThatTakesTooMuchMemoryDoesNotEndAnother() throws Exception {
-try (Connection neighbour = clerk(); Connection sql = clerk()) {
-Rows.run(neighbour, "BEGIN; DECLARE c CURSOR FOR SUBSCRIBE WITH (start = 'earliest') SELECT item FROM sales; FETCH 1 FROM c");
-List<ProcessHandle> shared = engines().stream().filter(engine -> engine.info().commandLine().orElse("").contains("sql-temp/subscriptions")).toList();
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aLiveQueryThatTakesTooMuchMemoryDoesNotEndAnother() throws Exception {
+        try (Connection neighbour = clerk();
+                Connection sql = clerk()) {
+            Rows.run(
+                    neighbour,
+                    "BEGIN; DECLARE c CURSOR FOR SUBSCRIBE WITH (start = 'earliest') SELECT item FROM sales; FETCH 1 FROM c");
+            List<ProcessHandle> shared = engines().stream()
+                    .filter(engine -> engine.info().commandLine().orElse("").contains("sql-temp/subscriptions"))
+                    .toList();
 
-assertThat(Rows.error(sql, "SUBSCRIBE WITH (start = 'earliest') SELECT md5(repeat(item, 700000000)) FROM sales").getMessage()).contains("akkord.sql.memory-max");
+            assertThat(Rows.error(
+                                    sql,
+                                    "SUBSCRIBE WITH (start = 'earliest') SELECT md5(repeat(item, 700000000)) FROM sales")
+                            .getMessage())
+                    .contains("akkord.sql.memory-max");
 
-assertThat(shared).singleElement().matches(ProcessHandle::isAlive); } }
+            assertThat(shared).singleElement().matches(ProcessHandle::isAlive);
+        }
+    }
 
-@Test
+    @Test
     @Order(Integer.MAX_VALUE)
     void noProcessAndNoFileOutlivesAKilledNode() throws Exception {
         try (Connection sql = clerk()) {

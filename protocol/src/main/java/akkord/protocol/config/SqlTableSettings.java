@@ -6,7 +6,8 @@ import java.util.Map;
 /** The topic settings that SQL's CREATE statements write. They have no defaults on the node. */
 public final class SqlTableSettings {
     public static final String COLUMNS = "akkord.sql.columns";
-    public static final String KEY = "akkord.sql.key"; public static final String VIEW = "akkord.sql.view";
+    public static final String KEY = "akkord.sql.key";
+    public static final String VIEW = "akkord.sql.view";
 
     private SqlTableSettings() {}
 
@@ -28,6 +29,12 @@ public final class SqlTableSettings {
                                 ConfigType.STRING,
                                 "",
                                 "The column whose text is each record's key, or `_key`. SQL then shows only the latest record of each key. Akkord's own.")
-                        .inEffect(), ConfigKey.key(VIEW, ConfigType.STRING, "", "The query whose rows SQL shows under the topic's name, as `CREATE VIEW` sets it. Akkord's own.").inEffect());
+                        .inEffect(),
+                ConfigKey.key(
+                                VIEW,
+                                ConfigType.STRING,
+                                "",
+                                "The query whose rows SQL shows under the topic's name, as `CREATE VIEW` sets it. Akkord's own.")
+                        .inEffect());
     }
 }

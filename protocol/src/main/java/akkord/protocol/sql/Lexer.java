@@ -198,6 +198,9 @@ public final class Lexer {
     }
 
     private static boolean isLetter(char one) {
-        return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || one == '_' || (one >= 0x80 && !Character.isSpaceChar(one));
+        return (one >= 'a' && one <= 'z')
+                || (one >= 'A' && one <= 'Z')
+                || one == '_'
+                || (one >= 0x80 && !Character.isSpaceChar(one));
     }
 }

@@ -19,6 +19,7 @@ CREATE MACRO pg_seconds(microseconds) AS CAST(microseconds AS DOUBLE) / 1000000;
 -- A macro's overloads cannot be chosen by an aggregate, so these ask for the type. DuckDB drops the other branches when it plans.
 CREATE MACRO pg_text(value) AS CASE WHEN typeof(value) IN ('DOUBLE', 'FLOAT')
     THEN replace(replace(regexp_replace(CAST(value AS VARCHAR), '\.0$', ''), 'inf', 'Infinity'), 'nan', 'NaN')
+    WHEN typeof(value) LIKE '%]' THEN akkord_array_text(CAST(to_json(TRY_CAST(value AS VARCHAR[])) AS VARCHAR), '')
     WHEN typeof(value) = 'INTERVAL' THEN replace(CAST(value AS VARCHAR), 'month', 'mon') ELSE CAST(value AS VARCHAR) END;
 CREATE MACRO pg_json_number_text(value) AS regexp_replace(CAST(value AS VARCHAR), '\.0*$|(\.\d*[1-9])0+$', '\1');
 CREATE MACRO pg_count_rounded(value, counter) AS
@@ -64,8 +65,14 @@ CREATE MACRO postgres_jsonb_array_length_1(list) AS postgres_json_array_length_1
 CREATE MACRO postgres_json_extract_path_2(document, a) AS
     coalesce(pg_json_member(document, a), pg_json_member(document, TRY_CAST(a AS BIGINT)));
 CREATE MACRO postgres_json_extract_path_text_2(document, a) AS akkord_json_text(postgres_json_extract_path_2(document, a), '');
-CREATE MACRO postgres_make_date_3(year, month, day) AS
-    CASE WHEN year < 1 THEN error('make_date takes no year before 1') ELSE make_date(year, month, day) END;
+-- These two fail by a cast, which unlike error() is allowed inside try().
+CREATE MACRO pg_year(year) AS CASE WHEN year < 1 THEN CAST(year || ' (a year before 1)' AS INTEGER) ELSE year END;
+CREATE MACRO pg_finite(number) AS CASE WHEN isinf(number) THEN CAST(number || ' (out of range)' AS DOUBLE) ELSE number END;
+CREATE MACRO pg_elements(list) AS coalesce(list, [NULL]);
+CREATE MACRO pg_contains(list, part) AS CASE WHEN list IS NOT NULL THEN list_has_all(list, part) AND list_count(part) = len(part) END;
+CREATE MACRO pg_contained(part, list) AS pg_contains(list, part);
+CREATE MACRO pg_concatenate(a, b) AS
+    CASE WHEN typeof(a || b) LIKE '%]' THEN coalesce(a || b, cast_to_type(a, a || b), cast_to_type(b, a || b)) ELSE a || b END;
 CREATE MACRO pg_shift_right(value, bits) AS value >> (bits & CASE typeof(value) WHEN 'INTEGER' THEN 31 WHEN 'BIGINT' THEN 63 ELSE -1 END);
 CREATE MACRO pg_output(value) AS CASE WHEN typeof(value) = 'BOOLEAN' THEN left(CAST(value AS VARCHAR), 1) ELSE pg_text(value) END;
 CREATE MACRO pg_subscript(index) AS CASE WHEN typeof(index) LIKE '%INT%' AND CAST(index AS VARCHAR) LIKE '-%' THEN NULL ELSE index END;

@@ -55,7 +55,8 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
         }
     }
 
-    private long query(DuckSession duck, Planner planner) { Plan plan = planner.plan();
+    private long query(DuckSession duck, Planner planner) {
+        Plan plan = planner.plan();
         ResultRows result = new ResultRows(plan.columns(), setup.getRowBytesMax());
         link.respond(SqlResponse.newBuilder()
                 .setColumns(SqlColumns.newBuilder()

@@ -1,116 +1,187 @@
 package akkord.protocol.engine;
 
-import org.junit.jupiter.api.Test;
-import java.util.Random;
-import java.util.Collections;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.grpc.v1.FetchedRecord;
+import java.util.Collections;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 /** Named live queries, with restarts from their checkpoints. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NamedQueriesTest {
 
-private final MemoryNode node = new MemoryNode();
+    private final MemoryNode node = new MemoryNode();
 
-private Runnable writing(String topic, String... records) { return () -> node.write(topic, records); }
+    private Runnable writing(String topic, String... records) {
+        return () -> node.write(topic, records);
+    }
 
-@ParameterizedTest @ValueSource(strings = {
-"SELECT g, sum(n) AS v FROM t GROUP BY g HAVING count(*) % 3 > 0",
-"SELECT n AS g, count(DISTINCT g) AS v, _key > 'k4' AS high FROM t GROUP BY 3, 1 HAVING count(*) % 2 > 0",
-"SELECT g, avg(n) AS v FROM t GROUP BY g ORDER BY 2 DESC, 1 LIMIT 2",
-"SELECT g, count(*) AS v FROM latest.t GROUP BY g"})
-void aTableEqualsItsQueryAtRestThroughKills(String select) {
-long seed = Long.getLong("seed", 1); Random random = new Random(seed);
-node.write("t", "k0={'g':'a','n':1}");
-NamedQuery query = new NamedQuery(node, select);
-query.killWhen(() -> random.nextInt(12) == 0);
-Runnable compareAndWrite = () -> {
-assertThat(node.rows("SELECT g, v FROM out")).as("-Dseed=" + seed).containsExactlyInAnyOrderElementsOf(node.rows("SELECT g, v FROM (" + select + ")"));
-for (int i = 0; i < 3; i++) node.write("t", "k" + random.nextInt(8) + "=" + (random.nextInt(5) == 0 ? "" : "{'g':'g" + random.nextInt(4) + "','n':" + random.nextInt(4) + (random.nextInt(15) == 0 ? ".5}" : "}"))); };
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT g, sum(n) AS v FROM t GROUP BY g HAVING count(*) % 3 > 0",
+                "SELECT n AS g, count(DISTINCT g) AS v, _key > 'k4' AS high FROM t GROUP BY 3, 1 HAVING count(*) % 2 > 0",
+                "SELECT g, avg(n) AS v FROM t GROUP BY g ORDER BY 2 DESC, 1 LIMIT 2",
+                "SELECT g, count(*) AS v FROM latest.t GROUP BY g"
+            })
+    void aTableEqualsItsQueryAtRestThroughKills(String select) {
+        long seed = Long.getLong("seed", 1);
+        Random random = new Random(seed);
+        node.write("t", "k0={'g':'a','n':1}");
+        NamedQuery query = new NamedQuery(node, select);
+        query.killWhen(() -> random.nextInt(12) == 0);
+        Runnable compareAndWrite = () -> {
+            assertThat(node.rows("SELECT g, v FROM out"))
+                    .as("-Dseed=" + seed)
+                    .containsExactlyInAnyOrderElementsOf(node.rows("SELECT g, v FROM (" + select + ")"));
+            for (int i = 0; i < 3; i++)
+                node.write(
+                        "t",
+                        "k" + random.nextInt(8) + "="
+                                + (random.nextInt(5) == 0
+                                        ? ""
+                                        : "{'g':'g" + random.nextInt(4) + "','n':" + random.nextInt(4)
+                                                + (random.nextInt(15) == 0 ? ".5}" : "}")));
+        };
 
-query.run(Collections.nCopies(12, compareAndWrite).toArray(Runnable[]::new));
+        query.run(Collections.nCopies(12, compareAndWrite).toArray(Runnable[]::new));
 
-assertThat(node.log("out")).anyMatch(record -> !record.hasValue()); }
+        assertThat(node.log("out")).anyMatch(record -> !record.hasValue());
+    }
 
-@Test void aLookupInATableReadsOnlyTheLastRecordOfItsKey() {
-node.topic("sums").setKeyColumn("g");
-node.write("sums", "a={'g':'a','n':1}", "a={'g':'a','n':2}", "b={'g':'b','n':3}", "b=");
-node.rows("DESCRIBE sums");
+    @Test
+    void aLookupInATableReadsOnlyTheLastRecordOfItsKey() {
+        node.topic("sums").setKeyColumn("g");
+        node.write("sums", "a={'g':'a','n':1}", "a={'g':'a','n':2}", "b={'g':'b','n':3}", "b=");
+        node.rows("DESCRIBE sums");
 
-assertThat(node.rows("SELECT n FROM sums WHERE g IN ('a', 'b')")).containsExactly("2");
-assertThat(node.recordsRead).isEqualTo(2);
-node.write("sums", "a={'g':'a','n':2.5}");
-assertThat(node.rows("SELECT n FROM sums WHERE g = 'a'")).containsExactly("2.5"); }
+        assertThat(node.rows("SELECT n FROM sums WHERE g IN ('a', 'b')")).containsExactly("2");
+        assertThat(node.recordsRead).isEqualTo(2);
+        node.write("sums", "a={'g':'a','n':2.5}");
+        assertThat(node.rows("SELECT n FROM sums WHERE g = 'a'")).containsExactly("2.5");
+    }
 
-@Test void columnsAndViewsStayAsTheyWereAtTheCreation() {
-node.write("t", "{'v':9}", "{'v':100}"); node.topic("all_v").setView("SELECT v FROM t");
-NamedQuery query = new NamedQuery(node, "SELECT max(v) FROM all_v"); query.run();
+    @Test
+    void columnsAndViewsStayAsTheyWereAtTheCreation() {
+        node.write("t", "{'v':9}", "{'v':100}");
+        node.topic("all_v").setView("SELECT v FROM t");
+        NamedQuery query = new NamedQuery(node, "SELECT max(v) FROM all_v");
+        query.run();
 
-node.write("t", Collections.nCopies(99, "{'v':'broken'}").toArray(String[]::new)); node.write("t", "{'v':101}");
-node.topic("all_v").setView("SELECT -v AS v FROM t"); query.run();
+        node.write("t", Collections.nCopies(99, "{'v':'broken'}").toArray(String[]::new));
+        node.write("t", "{'v':101}");
+        node.topic("all_v").setView("SELECT -v AS v FROM t");
+        query.run();
 
-assertThat(node.read("out")).containsExactly("out={'max':100}", "out={'max':101}");
-assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(99); }
+        assertThat(node.read("out")).containsExactly("out={'max':100}", "out={'max':101}");
+        assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(99);
+    }
 
-@ParameterizedTest @ValueSource(strings = {"SELECT chr(n::int) AS c, n & 1 AS odd, w FROM t", "SELECT n & 1 AS odd, sum(w) AS w FROM t GROUP BY 1"})
-void aFractionWhereOnlyIntegersAreValidDoesNotStopTheQuery(String select) {
-node.write("t", "{'n':65,'w':1}");
-NamedQuery query = new NamedQuery(node, select);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT chr(n::int) AS c, n & 1 AS odd, w FROM t",
+                "SELECT n & 1 AS odd, sum(w) AS w FROM t GROUP BY 1"
+            })
+    void aFractionWhereOnlyIntegersAreValidDoesNotStopTheQuery(String select) {
+        node.write("t", "{'n':65,'w':1}");
+        NamedQuery query = new NamedQuery(node, select);
 
-query.run(writing("t", "{'n':7.5,'w':1}", "{'n':66,'w':0.5}"));
+        query.run(writing("t", "{'n':7.5,'w':1}", "{'n':66,'w':0.5}"));
 
-assertThat(node.rows("SELECT odd, w FROM out ORDER BY 1")).containsExactly("0|0.5", "1|1", "null|1");
-assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(1); }
+        assertThat(node.rows("SELECT odd, w FROM out ORDER BY 1")).containsExactly("0|0.5", "1|1", "null|1");
+        assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(1);
+    }
 
-@ParameterizedTest @ValueSource(strings = {"x::int", "x::json->>'a'", "strptime(x, '%d')", "('{\"a\":' || x || '}')::json", "regexp_matches('a', x)", "json_array_length(if(x = '1', '[]', '{}'))", "timezone(if(x = '1', 'UTC', x), _timestamp)", "date_trunc(if(x = '1', 'day', x), _timestamp)", "ln(2 - length(x))", "chr(1 - length(x) * length(x))", "printf(if(x = '1', 'a', '%d%d'), 1)"})
-void aRecordThatFailsAnExpressionIsSkipped(String expression) {
-node.write("t", "a={'x':'1'}", "b={'x':'(('}", "c={'x':'1'}");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "x::int",
+                "x::json->>'a'",
+                "strptime(x, '%d')",
+                "('{\"a\":' || x || '}')::json",
+                "regexp_matches('a', x)",
+                "json_array_length(if(x = '1', '[]', '{}'))",
+                "timezone(if(x = '1', 'UTC', x), _timestamp)",
+                "date_trunc(if(x = '1', 'day', x), _timestamp)",
+                "ln(2 - length(x))",
+                "chr(1 - length(x) * length(x))",
+                "printf(if(x = '1', 'a', '%d%d'), 1)"
+            })
+    void aRecordThatFailsAnExpressionIsSkipped(String expression) {
+        node.write("t", "a={'x':'1'}", "b={'x':'(('}", "c={'x':'1'}");
 
-new NamedQuery(node, "SELECT " + expression + " AS v FROM t").run();
+        new NamedQuery(node, "SELECT " + expression + " AS v FROM t").run();
 
-assertThat(node.rows("SELECT _key FROM out")).containsExactly("a", "c");
-assertThat(node.read("errors")).containsExactly("b={'x':'(('}"); }
+        assertThat(node.rows("SELECT _key FROM out")).containsExactly("a", "c");
+        assertThat(node.read("errors")).containsExactly("b={'x':'(('}");
+    }
 
-@Test void aJoinForgetsARowWhoseTombstoneWasCompactedBeforeItWasRead() {
-node.topic("people").setCompactionLagMs(0).setDeleteRetentionMs(-1);
-node.write("people", "a={'name':'Ada'}"); node.write("t", "{'id':'a'}");
+    @Test
+    void aJoinForgetsARowWhoseTombstoneWasCompactedBeforeItWasRead() {
+        node.topic("people").setCompactionLagMs(0).setDeleteRetentionMs(-1);
+        node.write("people", "a={'name':'Ada'}");
+        node.write("t", "{'id':'a'}");
 
-new NamedQuery(node, "SELECT name FROM t LEFT JOIN latest.people p ON p._key = id").run(() -> {
-node.write("people", "a=", "b={'name':'Bo'}"); node.log("people").subList(0, 2).clear(); node.write("t", "{'id':'a'}"); });
+        new NamedQuery(node, "SELECT name FROM t LEFT JOIN latest.people p ON p._key = id").run(() -> {
+            node.write("people", "a=", "b={'name':'Bo'}");
+            node.log("people").subList(0, 2).clear();
+            node.write("t", "{'id':'a'}");
+        });
 
-assertThat(node.read("out")).containsExactly("{'name':'Ada'}", "{'name':null}"); }
+        assertThat(node.read("out")).containsExactly("{'name':'Ada'}", "{'name':null}");
+    }
 
-@Test void aQueryFromBelowLevelFiveKeepsTheFormOfItsResults() {
-node.write("t", "a={'n':'five'}", "a={'n':5}", "b={'n':7}");
-NamedQuery query = new NamedQuery(node, "SELECT n / 2 AS half FROM t");
-query.statement.getTargetBuilder().setKeepsOldResults(true);
-query.statement.getCheckpointBuilder().setTopic("t").setTopicId("t").addReadBelow(2).addReplayFrom(2);
+    @Test
+    void aQueryFromBelowLevelFiveKeepsTheFormOfItsResults() {
+        node.write("t", "a={'n':'five'}", "a={'n':5}", "b={'n':7}");
+        NamedQuery query = new NamedQuery(node, "SELECT n / 2 AS half FROM t");
+        query.statement.getTargetBuilder().setKeepsOldResults(true);
+        query.statement
+                .getCheckpointBuilder()
+                .setTopic("t")
+                .setTopicId("t")
+                .addReadBelow(2)
+                .addReplayFrom(2);
 
-query.run();
-query.statement.getTargetBuilder().setKeepsOldResults(false);
-query.run(writing("t", "b={'n':7}", "b="));
+        query.run();
+        query.statement.getTargetBuilder().setKeepsOldResults(false);
+        query.run(writing("t", "b={'n':7}", "b="));
 
-assertThat(node.read("out")).containsExactly("{'half':3}", "b={'half':3.5}", "b=");
-assertThat(node.log("out")).extracting(FetchedRecord::getTimestampMs).containsExactly(0L, 4000L, 5000L); }
+        assertThat(node.read("out")).containsExactly("{'half':3}", "b={'half':3.5}", "b=");
+        assertThat(node.log("out")).extracting(FetchedRecord::getTimestampMs).containsExactly(0L, 4000L, 5000L);
+    }
 
-@Test void aTableDeletesRowsThatShareAKeyOrAreTooLargeAndGoesOn() {
-node.write("t", "1={'mail':'a','note':'x'}", "2={'mail':'b','note':'x'}");
-NamedQuery query = new NamedQuery(node, "SELECT mail, note FROM latest.t");
-query.statement.getTargetBuilder().setKeyColumn("mail").getResultsBuilder().setBatchBytesMax(1000);
+    @Test
+    void aTableDeletesRowsThatShareAKeyOrAreTooLargeAndGoesOn() {
+        node.write("t", "1={'mail':'a','note':'x'}", "2={'mail':'b','note':'x'}");
+        NamedQuery query = new NamedQuery(node, "SELECT mail, note FROM latest.t");
+        query.statement
+                .getTargetBuilder()
+                .setKeyColumn("mail")
+                .getResultsBuilder()
+                .setBatchBytesMax(1000);
 
-query.run(writing("t", "3={'mail':'a'}", "2={'mail':'b','note':'" + "x".repeat(1000) + "'}", "4={'mail':'c'}"));
+        query.run(writing("t", "3={'mail':'a'}", "2={'mail':'b','note':'" + "x".repeat(1000) + "'}", "4={'mail':'c'}"));
 
-assertThat(node.rows("SELECT mail FROM out")).containsExactly("c");
-assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(3); }
+        assertThat(node.rows("SELECT mail FROM out")).containsExactly("c");
+        assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(3);
+    }
 
-@Test void aWindowThatOutlastsItsTopicsRetentionGetsAWarning() {
-node.write("t", "{}"); node.topic("t").setRetentionMs(3_600_000);
-NamedQuery query = new NamedQuery(node, "SELECT count(*) FROM tumble(t, _timestamp, interval '1 day') GROUP BY window_end");
-query.statement.setChecksReplay(true).getRequestBuilder().setDescribeOnly(true);
+    @Test
+    void aWindowThatOutlastsItsTopicsRetentionGetsAWarning() {
+        node.write("t", "{}");
+        node.topic("t").setRetentionMs(3_600_000);
+        NamedQuery query = new NamedQuery(
+                node, "SELECT count(*) FROM tumble(t, _timestamp, interval '1 day') GROUP BY window_end");
+        query.statement.setChecksReplay(true).getRequestBuilder().setDescribeOnly(true);
 
-node.run(query.statement, output -> true);
+        node.run(query.statement, output -> true);
 
-assertThat(node.notices).singleElement().asString().contains("retention.ms to at least 86700000"); }
+        assertThat(node.notices).singleElement().asString().contains("retention.ms to at least 86700000");
+    }
 }

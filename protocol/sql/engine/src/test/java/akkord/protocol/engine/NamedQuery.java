@@ -1,49 +1,70 @@
 package akkord.protocol.engine;
 
+import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.engine.TargetTopic;
-import java.util.Deque;
-import java.util.ArrayDeque;
 import akkord.protocol.grpc.v1.ProduceRequest;
-import java.util.List;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import akkord.protocol.grpc.engine.FromEngine;
+import java.util.Deque;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+
 /** A named live query in a {@link MemoryNode}, which writes into the topic {@code out} and commits as a node does. */
 final class NamedQuery {
 
-final RunStatement.Builder statement = RunStatement.newBuilder();
-private final MemoryNode node;
-private final List<ProduceRequest> uncommitted = new ArrayList<>();
-private BooleanSupplier isKilled = () -> false;
-private boolean isFinished;
+    final RunStatement.Builder statement = RunStatement.newBuilder();
+    private final MemoryNode node;
+    private final List<ProduceRequest> uncommitted = new ArrayList<>();
+    private BooleanSupplier isKilled = () -> false;
+    private boolean isFinished;
 
-NamedQuery(MemoryNode node, String select) {
-this.node = node;
-statement.getRequestBuilder().setStatement(select);
-statement.getLiveBuilder().setFromEarliest(true).setIdleMs(3_600_000);
-statement.getTargetBuilder().setName("out").setStateTopic("totals").setResults(target("out")).setErrors(target("errors"));
-node.topic("totals"); }
+    NamedQuery(MemoryNode node, String select) {
+        this.node = node;
+        statement.getRequestBuilder().setStatement(select);
+        statement.getLiveBuilder().setFromEarliest(true).setIdleMs(3_600_000);
+        statement
+                .getTargetBuilder()
+                .setName("out")
+                .setStateTopic("totals")
+                .setResults(target("out"))
+                .setErrors(target("errors"));
+        node.topic("totals");
+    }
 
-private TargetTopic.Builder target(String name) { node.topic(name); return TargetTopic.newBuilder().setName(name).setPartitions(1).setBatchBytesMax(1 << 20).setBeforeMsMax(Long.MAX_VALUE); }
+    private TargetTopic.Builder target(String name) {
+        node.topic(name);
+        return TargetTopic.newBuilder()
+                .setName(name)
+                .setPartitions(1)
+                .setBatchBytesMax(1 << 20)
+                .setBeforeMsMax(Long.MAX_VALUE);
+    }
 
-/** Ends a run, and drops its open transaction, at each write or commit for which the condition holds. */
-void killWhen(BooleanSupplier condition) { isKilled = condition; }
+    /** Ends a run, and drops its open transaction, at each write or commit for which the condition holds. */
+    void killWhen(BooleanSupplier condition) {
+        isKilled = condition;
+    }
 
-/** Starts from the last checkpoint. Takes the next step each time that the query waits for input, and stops it after the last. */
-void run(Runnable... steps) {
-Deque<Runnable> left = new ArrayDeque<>(List.of(steps));
-for (isFinished = false; !isFinished; uncommitted.clear()) node.run(statement, output -> observe(output, left)); }
+    /** Starts from the last checkpoint. Takes the next step each time that the query waits for input, and stops it after the last. */
+    void run(Runnable... steps) {
+        Deque<Runnable> left = new ArrayDeque<>(List.of(steps));
+        for (isFinished = false; !isFinished; uncommitted.clear()) node.run(statement, output -> observe(output, left));
+    }
 
-private boolean observe(FromEngine output, Deque<Runnable> steps) {
-if ((output.hasWrite() || output.hasCheckpoint()) && isKilled.getAsBoolean()) return false;
-if (output.hasWrite()) uncommitted.add(output.getWrite());
-if (output.hasCheckpoint()) {
-uncommitted.forEach(request -> request.getRecordsList().forEach(record -> node.append(request.getTopic(), record)));
-uncommitted.clear(); statement.setCheckpoint(output.getCheckpoint());
-node.topic("out").setKeyColumn(output.getCheckpoint().getTableKey()); }
-boolean awaitsInput = output.getCall().getFetch().getMaxBytes() == 1;
-isFinished = awaitsInput && steps.isEmpty();
-if (awaitsInput && !isFinished) steps.remove().run();
-return !isFinished; }
+    private boolean observe(FromEngine output, Deque<Runnable> steps) {
+        if ((output.hasWrite() || output.hasCheckpoint()) && isKilled.getAsBoolean()) return false;
+        if (output.hasWrite()) uncommitted.add(output.getWrite());
+        if (output.hasCheckpoint()) {
+            uncommitted.forEach(
+                    request -> request.getRecordsList().forEach(record -> node.append(request.getTopic(), record)));
+            uncommitted.clear();
+            statement.setCheckpoint(output.getCheckpoint());
+            node.topic("out").setKeyColumn(output.getCheckpoint().getTableKey());
+        }
+        boolean awaitsInput = output.getCall().getFetch().getMaxBytes() == 1;
+        isFinished = awaitsInput && steps.isEmpty();
+        if (awaitsInput && !isFinished) steps.remove().run();
+        return !isFinished;
+    }
 }

@@ -1,74 +1,129 @@
 package akkord.protocol.engine;
 
-import com.google.protobuf.ByteString;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import akkord.protocol.grpc.v1.NewRecord;
+import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** Queries of records at rest. */
 class QueriesTest {
 
-private final MemoryNode node = new MemoryNode();
+    private final MemoryNode node = new MemoryNode();
 
-QueriesTest() { node.write("orders", "a={'n':5,'items':[{'sku':'x'},{'sku':'y'}]}", "b={'n':8,'items':[]}"); }
+    QueriesTest() {
+        node.write("orders", "a={'n':5,'items':[{'sku':'x'},{'sku':'y'}]}", "b={'n':8,'items':[]}");
+    }
 
-@Test void aViewReadsItsOwnTopicsAndOtherViews() {
-node.topic("odd").setView("SELECT n, [n] AS list FROM orders WHERE n % 2 = 1");
-node.topic("halves").setView("WITH o AS (SELECT * FROM odd) SELECT n / 2 AS half FROM o");
+    @Test
+    void aViewReadsItsOwnTopicsAndOtherViews() {
+        node.topic("odd").setView("SELECT n, [n] AS list FROM orders WHERE n % 2 = 1");
+        node.topic("halves").setView("WITH o AS (SELECT * FROM odd) SELECT n / 2 AS half FROM o");
 
-assertThat(node.rows("WITH orders AS (SELECT 1 AS n) SELECT h.half, n FROM halves h, orders")).containsExactly("2.5|1");
-assertThat(node.rows("DESCRIBE odd")).containsExactly("n|bigint", "list|ARRAY");
-assertThat(node.rows("SELECT relkind, pg_get_viewdef(oid) FROM pg_class WHERE relname = 'odd'")).containsExactly("v|" + node.topic("odd").getView()); }
+        assertThat(node.rows("WITH orders AS (SELECT 1 AS n) SELECT h.half, n FROM halves h, orders"))
+                .containsExactly("2.5|1");
+        assertThat(node.rows("DESCRIBE odd")).containsExactly("n|bigint", "list|ARRAY");
+        assertThat(node.rows("SELECT relkind, pg_get_viewdef(oid) FROM pg_class WHERE relname = 'odd'"))
+                .containsExactly("v|" + node.topic("odd").getView());
+    }
 
-@Test void aBrokenViewOrDeclarationFailsOnlyItsOwnQueries() {
-node.topic("circle").setView("SELECT * FROM circle");
-node.topic("stale").setView("SELECT gone FROM orders");
-node.topic("mistyped").setDeclaredColumns("n money");
+    @Test
+    void aBrokenViewOrDeclarationFailsOnlyItsOwnQueries() {
+        node.topic("circle").setView("SELECT * FROM circle");
+        node.topic("stale").setView("SELECT gone FROM orders");
+        node.topic("mistyped").setDeclaredColumns("n money");
 
-assertThatThrownBy(() -> node.rows("SELECT * FROM circle")).hasMessageContaining("refers to itself");
-assertThat(node.rows("SELECT DISTINCT table_name FROM information_schema.columns ORDER BY 1")).containsExactly("mistyped", "orders"); }
+        assertThatThrownBy(() -> node.rows("SELECT * FROM circle")).hasMessageContaining("refers to itself");
+        assertThat(node.rows("SELECT DISTINCT table_name FROM information_schema.columns ORDER BY 1"))
+                .containsExactly("mistyped", "orders");
+    }
 
-@Test void explainSaysWhatIsReadAndRunsTheQueryOnlyWithAnalyze() {
-assertThat(node.rows("EXPLAIN SELECT sum(1 / (n - 5)) FROM orders WHERE _key IN ('a', 'c')"))
-.startsWith("Read \"orders\": 1 of 1 partitions, 2 of 2 offsets, narrowed by the key index to 2 keys").anyMatch(line -> line.startsWith("UNGROUPED_AGGREGATE (Aggregates: sum"));
-assertThat(node.rows("EXPLAIN (ANALYZE, COSTS off, FORMAT text) SELECT n FROM orders")).contains("Rows: 2");
-assertThatThrownBy(() -> node.rows("EXPLAIN ANALYZE DELETE FROM orders")).hasMessage("SQL only reads topics"); }
+    @Test
+    void explainSaysWhatIsReadAndRunsTheQueryOnlyWithAnalyze() {
+        assertThat(node.rows("EXPLAIN SELECT sum(1 / (n - 5)) FROM orders WHERE _key IN ('a', 'c')"))
+                .startsWith("Read \"orders\": 1 of 1 partitions, 2 of 2 offsets, narrowed by the key index to 2 keys")
+                .anyMatch(line -> line.startsWith("UNGROUPED_AGGREGATE (Aggregates: sum"));
+        assertThat(node.rows("EXPLAIN (ANALYZE, COSTS off, FORMAT text) SELECT n FROM orders"))
+                .contains("Rows: 2");
+        assertThatThrownBy(() -> node.rows("EXPLAIN ANALYZE DELETE FROM orders"))
+                .hasMessage("SQL only reads topics");
+    }
 
-@Test void theElementsOfAnArrayBecomeRows() {
-for (String query : List.of("SELECT item->>'sku' FROM orders, json_array_elements(items) item",
-"SELECT e->>'sku' FROM orders o CROSS JOIN LATERAL jsonb_array_elements(o.items) AS t(e)",
-"SELECT value->>'sku' FROM orders, json_array_elements(items)", "SELECT json_array_elements(items)->>'sku' FROM orders"))
-assertThat(node.rows(query)).as(query).containsExactlyInAnyOrder("x", "y");
-assertThat(node.rows("SELECT n, e->>'sku', i FROM orders LEFT JOIN json_array_elements(items) WITH ORDINALITY t(e, i) ON true ORDER BY 1, 3")).containsExactly("5|x|1", "5|y|2", "8|null|null"); }
+    @Test
+    void theElementsOfAnArrayBecomeRows() {
+        for (String query : List.of(
+                "SELECT item->>'sku' FROM orders, json_array_elements(items) item",
+                "SELECT e->>'sku' FROM orders o CROSS JOIN LATERAL jsonb_array_elements(o.items) AS t(e)",
+                "SELECT value->>'sku' FROM orders, json_array_elements(items)",
+                "SELECT json_array_elements(items)->>'sku' FROM orders"))
+            assertThat(node.rows(query)).as(query).containsExactlyInAnyOrder("x", "y");
+        assertThat(
+                        node.rows(
+                                "SELECT n, e->>'sku', i FROM orders LEFT JOIN json_array_elements(items) WITH ORDINALITY t(e, i) ON true ORDER BY 1, 3"))
+                .containsExactly("5|x|1", "5|y|2", "8|null|null");
+    }
 
-@Test void formatTakesPostgresPlaceholders() {
-assertThat(node.rows("SELECT format('%s%% %I %L %1$s', n, 'a b', NULL), format('{}!', n) FROM orders WHERE n = 5")).containsExactly("5% \"a b\" NULL 5|5!"); }
+    @Test
+    void formatTakesPostgresPlaceholders() {
+        assertThat(node.rows(
+                        "SELECT format('%s%% %I %L %1$s', n, 'a b', NULL), format('{}!', n) FROM orders WHERE n = 5"))
+                .containsExactly("5% \"a b\" NULL 5|5!");
+    }
 
-@Test void aStrayFirstValueDoesNotDecideTheTypeAndNoLaterValuesChangeIt() {
-node.write("t", "{'v':'test'}"); node.write("t", Collections.nCopies(99, "{'v':1}").toArray(String[]::new));
-assertThat(node.rows("SELECT sum(v) FROM t")).containsExactly("99");
+    @Test
+    void aStrayFirstValueDoesNotDecideTheTypeAndNoLaterValuesChangeIt() {
+        node.write("t", "{'v':'test'}");
+        node.write("t", Collections.nCopies(99, "{'v':1}").toArray(String[]::new));
+        assertThat(node.rows("SELECT sum(v) FROM t")).containsExactly("99");
 
-node.write("t", Collections.nCopies(5000, "{'v':'broken'}").toArray(String[]::new));
-assertThat(node.rows("SELECT sum(v) FROM t")).containsExactly("99"); }
+        node.write("t", Collections.nCopies(5000, "{'v':'broken'}").toArray(String[]::new));
+        assertThat(node.rows("SELECT sum(v) FROM t")).containsExactly("99");
+    }
 
-@Test void aQuotientIsAnIntegerWhereNoOtherNumberIsValid() {
-assertThat(node.rows("SELECT repeat('x', n / 2) FROM orders")).containsExactly("xx", "xxxx");
-assertThat(node.notices).singleElement().asString().contains("div(a, b)");
-assertThat(node.rows("SELECT repeat('x', div(n, 2)), n / 2 FROM orders")).containsExactly("xx|2.5", "xxxx|4"); }
+    @Test
+    void aQuotientIsAnIntegerWhereNoOtherNumberIsValid() {
+        assertThat(node.rows("SELECT repeat('x', n / 2) FROM orders")).containsExactly("xx", "xxxx");
+        assertThat(node.notices).singleElement().asString().contains("div(a, b)");
+        assertThat(node.rows("SELECT repeat('x', div(n, 2)), n / 2 FROM orders"))
+                .containsExactly("xx|2.5", "xxxx|4");
+    }
 
-@Test void theCatalogueHidesTheFieldsOfASchemaThatTheUserMayNotRead() {
-node.schema = "{'type':'record','name':'Pay','fields':[{'name':'salary','type':'int'}]}";
-node.append("pay", NewRecord.newBuilder().setValue(ByteString.fromHex("000000000102")).build());
-assertThat(node.rows("DESCRIBE pay")).contains("salary|bigint");
+    @Test
+    void theCatalogueHidesTheFieldsOfASchemaThatTheUserMayNotRead() {
+        node.schema = "{'type':'record','name':'Pay','fields':[{'name':'salary','type':'int'}]}";
+        node.append(
+                "pay",
+                NewRecord.newBuilder()
+                        .setValue(ByteString.fromHex("000000000102"))
+                        .build());
+        assertThat(node.rows("DESCRIBE pay")).contains("salary|bigint");
 
-node.schema = "";
+        node.schema = "";
 
-assertThat(node.rows("DESCRIBE pay")).hasSize(6).allMatch(column -> column.startsWith("_"));
-assertThat(node.rows("SELECT column_name FROM information_schema.columns")).contains("items").doesNotContain("salary"); }
+        assertThat(node.rows("DESCRIBE pay")).hasSize(6).allMatch(column -> column.startsWith("_"));
+        assertThat(node.rows("SELECT column_name FROM information_schema.columns"))
+                .contains("items")
+                .doesNotContain("salary");
+    }
 
-@Test void pastedSpacesSeparateWordsAndSeparateAccentsGetANotice() {
-assertThat(node.rows("SELECT\u00a0n FROM orders WHERE _key IN ('a', 'Zu\u0308rich')")).containsExactly("5");
-assertThat(node.notices).singleElement().asString().contains("accent"); }
+    @Test
+    void pastedSpacesSeparateWordsAndSeparateAccentsGetANotice() {
+        assertThat(node.rows("SELECT\u00a0n FROM orders WHERE _key IN ('a', 'Zu\u0308rich')"))
+                .containsExactly("5");
+        assertThat(node.notices).singleElement().asString().contains("accent");
+    }
+
+    @Test
+    void arraysTreatNullAsInPostgres() {
+        assertThat(
+                        node.rows(
+                                "SELECT 1 = ANY (b), 2 = ANY (a), a @> a, a || b, a::text, t || t, t || n FROM (VALUES (ARRAY[2, NULL], NULL::int[], 'x', 1)) v(a, b, t, n)"))
+                .containsExactly("null|t|f|{2,NULL}|{2,NULL}|xx|x1");
+        assertThat(node.rows("SELECT 2 ^ max(n), make_date(max(n), 1, 1), max(n)::text FROM orders"))
+                .containsExactly("256|0008-01-01|8");
+        assertThatThrownBy(() -> node.rows("SELECT exp(1000)")).hasMessageContaining("out of range");
+    }
 }

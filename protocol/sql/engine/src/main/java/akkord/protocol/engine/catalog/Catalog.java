@@ -1,6 +1,5 @@
 package akkord.protocol.engine.catalog;
 
-import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.engine.duckdb.DuckSession;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Creates the tables of catalog.sql that one statement names, as temporary tables of its connection. A topic is a table in the schema
@@ -51,10 +51,16 @@ public final class Catalog {
 
     private final DuckSession duck;
     private final Topics topics;
-    private final String user; private final Function<TopicSnapshot, List<DuckSession.Column>> viewColumns;
+    private final String user;
+    private final Function<TopicSnapshot, List<DuckSession.Column>> viewColumns;
     private final Set<String> created = new HashSet<>();
 
-    public Catalog(DuckSession duck, Topics topics, String user, Function<TopicSnapshot, List<DuckSession.Column>> viewColumns) { this.viewColumns = viewColumns;
+    public Catalog(
+            DuckSession duck,
+            Topics topics,
+            String user,
+            Function<TopicSnapshot, List<DuckSession.Column>> viewColumns) {
+        this.viewColumns = viewColumns;
         this.duck = duck;
         this.topics = topics;
         this.user = user;
@@ -117,7 +123,9 @@ public final class Catalog {
 
     private List<List<?>> topicRows() {
         List<List<?>> rows = new ArrayList<>();
-        Set<String> views = topics.views(); oids().forEach((topic, oid) -> rows.add(List.of(oid, topic, views.contains(topic) ? topics.get(topic).view() : "")));
+        Set<String> views = topics.views();
+        oids().forEach((topic, oid) -> rows.add(
+                List.of(oid, topic, views.contains(topic) ? topics.get(topic).view() : "")));
         return rows;
     }
 
@@ -130,8 +138,15 @@ public final class Catalog {
         wanted.forEach((name, oid) -> {
             int number = 0;
             for (DuckSession.Column column : columnsOf(name, wanted.size() == 1)) {
-                ResultType result = ResultType.of(column.type()); SqlType type = result.element();
-                rows.add(List.of(oid, ++number, column.name(), result.isArray() ? type.arrayOid() : type.oid(), type.bytes(), modifier(column.type())));
+                ResultType result = ResultType.of(column.type());
+                SqlType type = result.element();
+                rows.add(List.of(
+                        oid,
+                        ++number,
+                        column.name(),
+                        result.isArray() ? type.arrayOid() : type.oid(),
+                        type.bytes(),
+                        modifier(column.type())));
             }
         });
         return rows;
@@ -140,13 +155,15 @@ public final class Catalog {
     private List<DuckSession.Column> columnsOf(String name, boolean isTheOnlyOne) {
         try {
             TopicSnapshot topic = topics.get(name);
-            if (!topic.view().isEmpty()) return viewColumns.apply(topic); return (isTheOnlyOne ? topic.table(ReadRange.ALL.withRecordsMax(0)) : topic.sampledTable()).columns();
+            if (!topic.view().isEmpty()) return viewColumns.apply(topic);
+            return (isTheOnlyOne ? topic.table(ReadRange.ALL.withRecordsMax(0)) : topic.sampledTable()).columns();
         } catch (SqlFailure failure) {
             // The topic was deleted after it was listed.
             if (failure.state() == SqlState.UNDEFINED_TABLE) return List.of();
             if (!failure.state().code().matches("(0A|2.|42|54).*")) throw failure;
-// The user may not read the topic's schema, or its declaration or view is no longer valid.
-TopicSnapshot topic = topics.get(name); return topic.view().isEmpty() ? topic.withoutFields().columns() : List.of();
+            // The user may not read the topic's schema, or its declaration or view is no longer valid.
+            TopicSnapshot topic = topics.get(name);
+            return topic.view().isEmpty() ? topic.withoutFields().columns() : List.of();
         }
     }
 

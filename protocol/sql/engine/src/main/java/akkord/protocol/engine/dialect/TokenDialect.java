@@ -41,13 +41,24 @@ public final class TokenDialect {
 
     /** The types whose bare name is unknown to DuckDB or means another type there. */
     private static final Map<String, String> TYPES = Map.of(
-            "numeric", BARE_NUMERIC,
-            "decimal", BARE_NUMERIC,
-            "float", "double",
-            "jsonb", "json",
-            "name", "varchar",
-            "unknown", "varchar",
-            "oid", "bigint", "regclass", "varchar", "regtype", "varchar");
+            "numeric",
+            BARE_NUMERIC,
+            "decimal",
+            BARE_NUMERIC,
+            "float",
+            "double",
+            "jsonb",
+            "json",
+            "name",
+            "varchar",
+            "unknown",
+            "varchar",
+            "oid",
+            "bigint",
+            "regclass",
+            "varchar",
+            "regtype",
+            "varchar");
 
     /** Casts to these only change how PostgreSQL prints an object's number. */
     private static final Set<String> OBJECT_TYPES = Set.of("regclass", "regtype", "regproc", "regnamespace", "regrole");
@@ -177,22 +188,32 @@ public final class TokenDialect {
     }
 
     private boolean objectCast() {
-Optional<String> relation = in.peek(0).is("cast") && in.peek(3).is("as") && in.peek(4).is("regclass") && in.peek(5).is(")") ? untypedText(in.peek(2)) : Optional.empty();
-if (relation.isPresent()) { out.append(oid(relation.get())).append(' '); in.take(6); return true; }
+        Optional<String> relation = in.peek(0).is("cast")
+                        && in.peek(3).is("as")
+                        && in.peek(4).is("regclass")
+                        && in.peek(5).is(")")
+                ? untypedText(in.peek(2))
+                : Optional.empty();
+        if (relation.isPresent()) {
+            out.append(oid(relation.get())).append(' ');
+            in.take(6);
+            return true;
+        }
         Optional<String> literal = untypedText(in.peek(0));
         int cast = literal.isPresent() ? 1 : 0;
         int type = cast + (in.peek(cast + 1).is("pg_catalog") ? 3 : 1);
         if (!in.peek(cast).is("::") || !OBJECT_TYPES.contains(in.peek(type).name())) return false;
         if (literal.isPresent() && !in.peek(type).is("regclass")) return false;
-        literal.ifPresent(
-                name -> out.append(oid(name)));
+        literal.ifPresent(name -> out.append(oid(name)));
         in.take(type + 1);
         return true;
     }
 
-    private String oid(String relation) { return relation.matches("\\d+") ? relation : Long.toString(relationOid.applyAsLong(relation)); }
+    private String oid(String relation) {
+        return relation.matches("\\d+") ? relation : Long.toString(relationOid.applyAsLong(relation));
+    }
 
-/** {@code = ANY ('{1,2}')} becomes IN, whose literals take the type of the left side. */
+    /** {@code = ANY ('{1,2}')} becomes IN, whose literals take the type of the left side. */
     private boolean anyOfLiteral() {
         boolean isAny = in.peek(0).is("=") && in.peek(1).is("any");
         boolean isNone = in.peek(0).isAny("<>", "!=") && in.peek(1).is("all");

@@ -4,8 +4,6 @@ import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.ResultType;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.sql.Lexer;
-import akkord.protocol.sql.SqlFailure;
-import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,8 +22,9 @@ public final class TreeDialect {
 
     private static final Map<String, String> LIKES =
             Map.of("~~", "like_escape", "!~~", "not_like_escape", "~~*", "ilike_escape", "!~~*", "not_ilike_escape");
-    private static final Set<String> SCALARS_IN_FROM = Set.of("string_to_array", "parse_ident", "current_schema", "current_schemas", "current_setting", "version", "now");
-private static final String UNNAMED = "?column?";
+    private static final Set<String> SCALARS_IN_FROM = Set.of(
+            "string_to_array", "parse_ident", "current_schema", "current_schemas", "current_setting", "version", "now");
+    private static final String UNNAMED = "?column?";
 
     private static final Set<String> USER_NAMES = Set.of("current_user", "session_user", "current_role", "user");
 
@@ -72,19 +71,27 @@ private static final String UNNAMED = "?column?";
     }
 
     /** Turns calls of scalar functions in FROM, which DuckDB does not take there, into subqueries with one row. */
-public void selectFromScalars(ObjectNode query) {
-for (ObjectNode table : Trees.all(query, node -> Trees.isTable(node) && SCALARS_IN_FROM.contains(Trees.functionName(node.path("function"))))) {
-ObjectNode call = table.withObjectProperty("function");
-String alias = table.path("alias").asText().isEmpty() ? Trees.functionName(call) : table.path("alias").asText();
-ObjectNode subquery = duck.parse("SELECT 1 FROM (SELECT 1)").withObjectProperty("from_table").put("alias", alias);
-subquery.set("column_name_alias", table.get("column_name_alias"));
-subquery.withArray("/subquery/node/select_list").removeAll().add(call.put("alias", alias));
-table.removeAll().setAll(subquery); } }
+    public void selectFromScalars(ObjectNode query) {
+        for (ObjectNode table : Trees.all(
+                query,
+                node -> Trees.isTable(node) && SCALARS_IN_FROM.contains(Trees.functionName(node.path("function"))))) {
+            ObjectNode call = table.withObjectProperty("function");
+            String alias = table.path("alias").asText().isEmpty()
+                    ? Trees.functionName(call)
+                    : table.path("alias").asText();
+            ObjectNode subquery = duck.parse("SELECT 1 FROM (SELECT 1)")
+                    .withObjectProperty("from_table")
+                    .put("alias", alias);
+            subquery.set("column_name_alias", table.get("column_name_alias"));
+            subquery.withArray("/subquery/node/select_list").removeAll().add(call.put("alias", alias));
+            table.removeAll().setAll(subquery);
+        }
+    }
 
-/** In PostgreSQL the alias of a function with one column stands for that column. */
+    /** In PostgreSQL the alias of a function with one column stands for that column. */
     private static void elementsByAlias(ObjectNode query) {
-        for (JsonNode table : Trees.all(
-                query, node -> Trees.functionName(node.at("/function/children/0")).startsWith("pg_json_array_elements"))) {
+        for (JsonNode table : Trees.all(query, node -> Trees.functionName(node.at("/function/children/0"))
+                .startsWith("pg_json_array_elements"))) {
             List<String> alias = List.of(table.path("alias").asText());
             for (ObjectNode column : Trees.all(
                     query,
@@ -137,7 +144,10 @@ table.removeAll().setAll(subquery); } }
         if (function.equals("json_each") && table.at("/function/children").size() == 1)
             call((ObjectNode) table.path("function"), "pg_json_each");
         if (!function.startsWith("json_array_elements")) return;
-        call((ObjectNode) table.path("function"), "pg_" + function); wrap((ObjectNode) table.path("function"), "unnest"); if (table.path("column_name_alias").isEmpty()) table.putArray("column_name_alias").add("value");
+        call((ObjectNode) table.path("function"), "pg_" + function);
+        wrap((ObjectNode) table.path("function"), "unnest");
+        if (table.path("column_name_alias").isEmpty())
+            table.putArray("column_name_alias").add("value");
         if (table.path("alias").asText().isEmpty()) table.put("alias", function);
     }
 
@@ -152,6 +162,8 @@ table.removeAll().setAll(subquery); } }
     private void translateExpression(ObjectNode expression) {
         if (Trees.is(expression, "COLUMN_REF")) translateColumn(expression);
         if (Trees.is(expression, "CAST")) translateCast(expression);
+        if (expression.path("subquery_type").asText().equals("ANY"))
+            anyOfArray(expression.at("/subquery/node/select_list/0"));
         if (Trees.type(expression).equals("ARRAY_EXTRACT") && !isText(expression.at("/children/1")))
             wrap((ObjectNode) expression.at("/children/1"), "pg_subscript");
         String function = Trees.functionName(expression);
@@ -165,11 +177,21 @@ table.removeAll().setAll(subquery); } }
             case "concat", "concat_ws" -> expression.path("children").forEach(part -> asText((ObjectNode) part));
             case "||" -> concatenate(expression);
             case "format" -> TextFormats.translate(duck, expression);
-case ">>" -> call(expression, "pg_shift_right");
-case "json_build_object", "jsonb_build_object" -> call(expression, "json_object");
-case "json_build_array", "jsonb_build_array" -> call(expression, "json_array");
-case "pg_get_viewdef" -> lookUp(expression, "(SELECT oid, definition FROM pg_views JOIN pg_class ON relname = viewname WHERE schemaname = 'public')");
-case "to_regtype" -> lookUp(expression, "(SELECT DISTINCT unnest([typname, format_type(oid, -1)]), oid FROM pg_type)");
+            case "@>" -> call(expression, "pg_contains");
+            case "<@" -> call(expression, "pg_contained");
+            case "^", "pow", "power", "exp" -> wrap(expression, "pg_finite");
+            case "make_date", "make_timestamp", "make_timestamptz" -> {
+                if (expression.path("children").size() > 1) wrap((ObjectNode) expression.at("/children/0"), "pg_year");
+            }
+            case ">>" -> call(expression, "pg_shift_right");
+            case "json_build_object", "jsonb_build_object" -> call(expression, "json_object");
+            case "json_build_array", "jsonb_build_array" -> call(expression, "json_array");
+            case "pg_get_viewdef" ->
+                lookUp(
+                        expression,
+                        "(SELECT oid, definition FROM pg_views JOIN pg_class ON relname = viewname WHERE schemaname = 'public')");
+            case "to_regtype" ->
+                lookUp(expression, "(SELECT DISTINCT unnest([typname, format_type(oid, -1)]), oid FROM pg_type)");
             case "sum" -> typeSum(expression);
             // DuckDB's are bigints, whose sum is numeric and would be divided with a fraction.
             case "length", "char_length", "character_length", "octet_length", "position", "strpos" ->
@@ -216,15 +238,33 @@ case "to_regtype" -> lookUp(expression, "(SELECT DISTINCT unnest([typname, forma
     }
 
     /** Replaces a call by a lookup of its first argument. @param pairs a subquery of the catalogue that gives arguments and results */
-private void lookUp(ObjectNode call, String pairs) {
-if (!(call.at("/children/0") instanceof ObjectNode argument)) return;
-ObjectNode lookup = duck.parseExpression("(SELECT __result FROM " + pairs + " AS __pairs(__argument, __result) WHERE __argument = 1)");
-lookup.withObject("/subquery/node/where_clause").set("right", argument); Trees.replace(call, lookup); }
+    private void lookUp(ObjectNode call, String pairs) {
+        if (!(call.at("/children/0") instanceof ObjectNode argument)) return;
+        ObjectNode lookup = duck.parseExpression(
+                "(SELECT __result FROM " + pairs + " AS __pairs(__argument, __result) WHERE __argument = 1)");
+        lookup.withObject("/subquery/node/where_clause").set("right", argument);
+        Trees.replace(call, lookup);
+    }
+
+    /** DuckDB parses {@code ANY (array)} as a subquery with an unnest that has no place in the text, and would take NULL for an empty array. */
+    private void anyOfArray(JsonNode unnest) {
+        if (Trees.functionName(unnest).equals("unnest")
+                && !unnest.path("query_location").canConvertToInt()
+                && !Trees.any(unnest, part -> Trees.is(part, "PARAMETER"))
+                && !Trees.is(unnest.at("/children/0"), "CONSTANT"))
+            wrap((ObjectNode) unnest.at("/children/0"), "pg_elements");
+    }
 
     /** Beside a string, the other operand is no array. */
     private void concatenate(ObjectNode operator) {
-        if (!isText(operator.at("/children/0")) && !isText(operator.at("/children/1"))) return;
-        operator.path("children").forEach(part -> asText((ObjectNode) part));
+        if (isText(operator)) operator.path("children").forEach(part -> asText((ObjectNode) part));
+        else if (mayBeArray(operator.at("/children/0")) && mayBeArray(operator.at("/children/1")))
+            call(operator, "pg_concatenate");
+    }
+
+    private static boolean mayBeArray(JsonNode operand) {
+        return Trees.is(operand, "COLUMN_REF")
+                || Trees.functionName(operand).matches("list_value|array_agg|.*_to_array.*");
     }
 
     private static boolean isText(JsonNode expression) {
@@ -242,7 +282,10 @@ lookup.withObject("/subquery/node/where_clause").set("right", argument); Trees.r
 
     private void translateCast(ObjectNode cast) {
         ObjectNode value = (ObjectNode) cast.path("child");
-        if (cast.at("/cast_type/id").asText().equals("VARCHAR")) asText(value);
+        if (cast.at("/cast_type/id").asText().equals("VARCHAR")) {
+            if (Trees.functionName(value).equals("list_value")) wrap(value, TEXT);
+            else asText(value);
+        }
         if (!cast.path("try_cast").asBoolean()
                 && Set.of("SMALLINT", "INTEGER", "BIGINT")
                         .contains(cast.at("/cast_type/id").asText())

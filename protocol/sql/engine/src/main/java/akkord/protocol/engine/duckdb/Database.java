@@ -51,6 +51,7 @@ public final class Database {
             return member == null ? null : JsonText.unquoted(member);
         });
         define("akkord_json_elements", (json, unused) -> JsonText.elements(json));
+        define("akkord_array_text", (json, unused) -> ResultType.of("VARCHAR[]").text(json));
         define("akkord_rounded", (number, handle) -> {
             scans.count(Long.parseLong(handle), 0);
             return number;

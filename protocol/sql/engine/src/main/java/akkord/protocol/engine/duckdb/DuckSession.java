@@ -62,7 +62,8 @@ public final class DuckSession implements AutoCloseable {
         }
     }
 
-    private static final long DELETED_ROWS_MAX = 200_000; private static final String LOST_ERROR = "Invalid result set";
+    private static final long DELETED_ROWS_MAX = 200_000;
+    private static final String LOST_ERROR = "Invalid result set";
 
     private final Connection connection;
     private final ScanFunction scans;
@@ -142,10 +143,13 @@ public final class DuckSession implements AutoCloseable {
     }
 
     /** Copies a temporary table that has many deleted rows, which DuckDB does not free. Returns how many it still has. */
-public long reclaim(String table, long deletedRows) { if (deletedRows < DELETED_ROWS_MAX) return deletedRows;
-execute("CREATE OR REPLACE TEMP TABLE " + table + " AS FROM " + table); return 0; }
+    public long reclaim(String table, long deletedRows) {
+        if (deletedRows < DELETED_ROWS_MAX) return deletedRows;
+        execute("CREATE OR REPLACE TEMP TABLE " + table + " AS FROM " + table);
+        return 0;
+    }
 
-public void query(String sql, RowReader reader) {
+    public void query(String sql, RowReader reader) {
         with(sql, statement -> {
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) reader.read(rows);

@@ -1,7 +1,7 @@
 package akkord.protocol.engine.live;
 
-import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.engine.topic.RecordCursor;
 import akkord.protocol.engine.topic.TopicSnapshot;
@@ -22,7 +22,9 @@ final class BatchTable {
 
         final transient FieldSurvey survey;
 
-ColumnsChanged(FieldSurvey survey) { super(null, null, false, false); this.survey = survey;
+        ColumnsChanged(FieldSurvey survey) {
+            super(null, null, false, false);
+            this.survey = survey;
         }
     }
 

@@ -1,6 +1,5 @@
 package akkord.protocol.engine.live;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.grpc.engine.NodeCall;
 import akkord.protocol.grpc.engine.OffsetSpan;
@@ -18,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
@@ -28,9 +28,9 @@ final class Feed {
     private static final int BATCH_BYTES = 2 << 20;
 
     static final int BATCH_MILLIS = 200;
-private static final int BATCH_BYTES_MIN = 64 << 10;
-/** The process's queries that do not wait for input. Their batches share a part of the heap. */
-static final AtomicInteger BUSY_QUERIES = new AtomicInteger();
+    private static final int BATCH_BYTES_MIN = 64 << 10;
+    /** The process's queries that do not wait for input. Their batches share a part of the heap. */
+    static final AtomicInteger BUSY_QUERIES = new AtomicInteger();
 
     private final SessionLink link;
     private final String topic;
@@ -142,12 +142,15 @@ static final AtomicInteger BUSY_QUERIES = new AtomicInteger();
                         feed.from(partition, Start.newBuilder().setOffset(feed.positions.get(partition))),
                         (a, b) -> a.getStart().getOffset() < b.getStart().getOffset() ? a : b);
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setMaxWaitMs((int) millis);
-        partitions.values().forEach(request::addPartitions); BUSY_QUERIES.decrementAndGet();
+        partitions.values().forEach(request::addPartitions);
+        BUSY_QUERIES.decrementAndGet();
         try {
             link.call(NodeCall.newBuilder().setFetch(request), FetchResponse.parser());
         } catch (SqlFailure failure) {
             link.pause(BATCH_MILLIS);
-        } finally { BUSY_QUERIES.incrementAndGet(); }
+        } finally {
+            BUSY_QUERIES.incrementAndGet();
+        }
     }
 
     /** Moves each position back to the first record with this timestamp or a later one. */
@@ -168,10 +171,10 @@ static final AtomicInteger BUSY_QUERIES = new AtomicInteger();
     }
 
     private List<PartitionRecords> fetch(IntToLongFunction limit, IntToLongFunction order, int waitMillis) {
-long share = Runtime.getRuntime().maxMemory() / 32 / Math.max(1, BUSY_QUERIES.get());
-int bytes = (int) Math.max(BATCH_BYTES_MIN, Math.min(BATCH_BYTES, share));
-FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(bytes).setMinBytes(bytes)
-                .setMaxWaitMs(waitMillis);
+        long share = Runtime.getRuntime().maxMemory() / 32 / Math.max(1, BUSY_QUERIES.get());
+        int bytes = (int) Math.max(BATCH_BYTES_MIN, Math.min(BATCH_BYTES, share));
+        FetchRequest.Builder request =
+                FetchRequest.newBuilder().setMaxBytes(bytes).setMinBytes(bytes).setMaxWaitMs(waitMillis);
         int first = turn = (turn + 1) % positions.size();
         IntStream.range(0, positions.size())
                 .mapToObj(step -> (first + step) % positions.size())

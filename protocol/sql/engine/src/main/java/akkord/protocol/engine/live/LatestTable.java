@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /** The latest value of each key of a topic, in a temporary table that follows the topic. */
 final class LatestTable {
     private static final Set<String> ORDERING = Set.of("_partition", "_offset", "_timestamp", "_key", "__tombstone");
-    
+
     /** Changes are applied at the end of the topic, or when there are so many. */
     private static final long CHANGES_MAX = 4_000_000;
 

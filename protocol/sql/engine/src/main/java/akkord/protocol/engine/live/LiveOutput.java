@@ -1,6 +1,5 @@
 package akkord.protocol.engine.live;
 
-import java.util.stream.Collectors;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.ResultRows;
 import akkord.protocol.engine.link.SessionLink;
@@ -26,6 +25,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the rows of a {@link ResultTable} on: to the client of SUBSCRIBE, or as records to a named query's topic. */
@@ -46,7 +46,9 @@ final class LiveOutput {
     private final Optional<ResultRecords> records;
     private final int key;
     private Problems counts = new Problems("");
-    private long written; private long repeatedRows; private long deleted;
+    private long written;
+    private long repeatedRows;
+    private long deleted;
 
     LiveOutput(
             DuckSession duck,
@@ -164,12 +166,12 @@ final class LiveOutput {
     }
 
     /**
- * Writes the rows of a table that have changed, and tombstones for those that are gone.
- *
- * @param groups a query for the keys of the groups that were computed; empty if all were
- * @param commit ends a transaction
- */
-void table(Problems problems, Optional<String> groups, Runnable commit) {
+     * Writes the rows of a table that have changed, and tombstones for those that are gone.
+     *
+     * @param groups a query for the keys of the groups that were computed; empty if all were
+     * @param commit ends a transaction
+     */
+    void table(Problems problems, Optional<String> groups, Runnable commit) {
         List<String> keys = plan.tableKey.orElseThrow().stream()
                 .map(i -> (SqlType.elementOf(columns.get(i).getType())
                                 .orElseThrow()
@@ -185,17 +187,25 @@ void table(Problems problems, Optional<String> groups, Runnable commit) {
         duck.execute("CREATE OR REPLACE TEMP TABLE __now AS SELECT *, " + keyText
                 + " AS __key, left(md5(CAST(r AS VARCHAR)), 16) AS __digest FROM " + ResultTable.NAME + " r");
         String keyNames = plan.tableKey.orElseThrow().stream().map(i -> "c" + i).collect(Collectors.joining(", "));
-String before = "FROM __written" + groups.map(query -> " WHERE __key IN (SELECT " + keyText + " FROM (" + query + ") g(" + keyNames + "))").orElse("");
-dropRepeatedKeys(problems);
+        String before = "FROM __written"
+                + groups.map(query ->
+                                " WHERE __key IN (SELECT " + keyText + " FROM (" + query + ") g(" + keyNames + "))")
+                        .orElse("");
+        dropRepeatedKeys(problems);
         Consumer<Long> mayCommit = count -> {
             if (count % TRANSACTION_ROWS != 0) return;
             records.orElseThrow().flush();
             commit.run();
         };
         java.util.concurrent.atomic.AtomicLong changes = new java.util.concurrent.atomic.AtomicLong();
-        read(problems, "FROM __now ANTI JOIN __written USING (__key, __digest)", row -> { NewRecord.Builder keyed = NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(last(row, 2)));
-// A row that the topic refuses must not leave its earlier value standing.
-if (!write(keyed.clone().addHeaders(Skipped.header(ROW_HEADER, target.getName() + " " + last(row, 1))), row, -1, null)) write(keyed, null, -1, null);
+        read(problems, "FROM __now ANTI JOIN __written USING (__key, __digest)", row -> {
+            NewRecord.Builder keyed = NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(last(row, 2)));
+            // A row that the topic refuses must not leave its earlier value standing.
+            if (!write(
+                    keyed.clone().addHeaders(Skipped.header(ROW_HEADER, target.getName() + " " + last(row, 1))),
+                    row,
+                    -1,
+                    null)) write(keyed, null, -1, null);
             mayCommit.accept(changes.incrementAndGet());
         });
         duck.query("SELECT __key FROM (" + before + ") ANTI JOIN __now USING (__key)", row -> {
@@ -204,17 +214,21 @@ if (!write(keyed.clone().addHeaders(Skipped.header(ROW_HEADER, target.getName() 
         });
         records.orElseThrow().flush();
         deleted += duck.execute("DELETE " + before);
-duck.execute("INSERT INTO __written SELECT __key, __digest FROM __now");
-deleted = duck.reclaim("__written", deleted);
+        duck.execute("INSERT INTO __written SELECT __key, __digest FROM __now");
+        deleted = duck.reclaim("__written", deleted);
     }
 
     /** Leaves out all rows that share their key, since none of them is the key's value. */
-private void dropRepeatedKeys(Problems problems) {
-long rowsNow = duck.execute("DELETE FROM __now WHERE __key IN (SELECT __key FROM __now GROUP BY 1 HAVING count(*) > 1)");
-problems.add("been skipped: several rows of the table have their key, and ALTER LIVE QUERY can name another", rowsNow - repeatedRows);
-repeatedRows = rowsNow; }
+    private void dropRepeatedKeys(Problems problems) {
+        long rowsNow = duck.execute(
+                "DELETE FROM __now WHERE __key IN (SELECT __key FROM __now GROUP BY 1 HAVING count(*) > 1)");
+        problems.add(
+                "been skipped: several rows of the table have their key, and ALTER LIVE QUERY can name another",
+                rowsNow - repeatedRows);
+        repeatedRows = rowsNow;
+    }
 
-/** The column by which SQL can look a table's rows up; {@code _key} if the key is not one column's plain text. */
+    /** The column by which SQL can look a table's rows up; {@code _key} if the key is not one column's plain text. */
     String lookupColumn() {
         List<Integer> keys = plan.tableKey.orElseThrow();
         return keys.size() == 1 && columns.get(keys.get(0)).getType().matches("text|int.|numeric|uuid|date")
@@ -245,8 +259,17 @@ repeatedRows = rowsNow; }
     }
 
     /** Returns whether the topic takes the record. */
-private boolean write(NewRecord.Builder record, @Nullable SqlRow row, int partition, @Nullable FetchedRecord source) {
-        Optional<String> refusal = records.orElseThrow().write(record, row, partition, key < 0 && plan.sources.size() == 1 && plan.sources.get(0).topic().spans().size() == target.getResults().getPartitions());
+    private boolean write(
+            NewRecord.Builder record, @Nullable SqlRow row, int partition, @Nullable FetchedRecord source) {
+        Optional<String> refusal = records.orElseThrow()
+                .write(
+                        record,
+                        row,
+                        partition,
+                        key < 0
+                                && plan.sources.size() == 1
+                                && plan.sources.get(0).topic().spans().size()
+                                        == target.getResults().getPartitions());
         if (refusal.isEmpty()) written++;
         else
             skipped.add(
@@ -260,6 +283,7 @@ private boolean write(NewRecord.Builder record, @Nullable SqlRow row, int partit
                                                     ? ByteString.EMPTY
                                                     : records.get().json(row, true))
                                     .build(),
-                    refusal.get()); return refusal.isEmpty();
+                    refusal.get());
+        return refusal.isEmpty();
     }
 }

@@ -9,7 +9,6 @@ import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.plan.Planner;
 import akkord.protocol.engine.plan.TableReference;
 import akkord.protocol.engine.plan.WindowCall;
-import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.grpc.engine.LiveTarget;
@@ -70,7 +69,8 @@ final class LivePlan {
         boolean isTable = totalling.isPresent() || (target.isPresent() && streams.isEmpty() && !tables.isEmpty());
         if (totalling.isPresent()) LiveRules.checkTotals(totalling.get(), streams, selects);
         else if (!isTable) LiveRules.check(query, streams, selects);
-        boolean keepsOldResults = target.filter(LiveTarget::getKeepsOldResults).isPresent(); Map<JsonNode, TopicTable> fields = new java.util.IdentityHashMap<>();
+        boolean keepsOldResults = target.filter(LiveTarget::getKeepsOldResults).isPresent();
+        Map<JsonNode, TopicTable> fields = new java.util.IdentityHashMap<>();
         for (TableReference table : tables)
             fields.put(table.node(), planner.topic(table.name()).liveTable(keepsOldResults));
         planner.resolveColumns(query, fields);
@@ -79,7 +79,8 @@ final class LivePlan {
         keepsKeys = keyColumn.isEmpty() || isSourceKey(keyColumn);
         hasOwnOrder = Trees.any(
                 query.path("modifiers"), modifier -> Trees.type(modifier).equals("ORDER_MODIFIER"));
-        readsTombstones = target.isEmpty() || keepsOldResults
+        readsTombstones = target.isEmpty()
+                || keepsOldResults
                 || Trees.any(
                         query,
                         node -> Trees.type(node).equals("OPERATOR_IS_NULL")
@@ -106,7 +107,9 @@ final class LivePlan {
         totalling.ifPresent(grouping::add);
         totals = totalling.map(select -> {
             String rows = selects.rowsOf(select);
-            boolean areGroupsApart = keyColumn.isEmpty() && select.equals(query) && selects.hasIndependentGroups(select); return new Totals(duck, Partials.ofGroups(selects, select, Totals.DUE), rows, areGroupsApart);
+            boolean areGroupsApart =
+                    keyColumn.isEmpty() && select.equals(query) && selects.hasIndependentGroups(select);
+            return new Totals(duck, Partials.ofGroups(selects, select, Totals.DUE), rows, areGroupsApart);
         });
         hasOrigin = target.isPresent() && !keepsOldResults && !isTable && selects.addOrigin(query, streams);
         result = new ResultTable(selects, planner, query, grouping);

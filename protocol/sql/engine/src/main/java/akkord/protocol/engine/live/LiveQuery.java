@@ -1,18 +1,18 @@
 package akkord.protocol.engine.live;
 
-import akkord.protocol.engine.topic.FieldSurvey;
-import akkord.protocol.grpc.engine.LiveTarget;
-import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.plan.Planner;
+import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveOptions;
+import akkord.protocol.grpc.engine.LiveTarget;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.v1.SqlColumns;
+import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -49,11 +49,16 @@ public final class LiveQuery {
         LiveCheckpoint checkpoint = statement.getCheckpoint();
         SqlColumns announced = SqlColumns.getDefaultInstance();
         Bound bound = bind(query);
-if (statement.getChecksReplay()) bound.plan().sources.forEach(this::checkReplay);
-while (true) { LivePlan plan = bound.plan(); LiveOutput output = bound.output();
+        if (statement.getChecksReplay()) bound.plan().sources.forEach(this::checkReplay);
+        while (true) {
+            LivePlan plan = bound.plan();
+            LiveOutput output = bound.output();
             if (checkpoint.getTopicId().isEmpty()) checkpoint = first(plan);
             checkpoint = checkpoint.toBuilder()
-                    .setShape(plan.shape()).putAllViews(planner.views()).setHasWindows(plan.sources.stream().anyMatch(source -> source.windows().isPresent()))
+                    .setShape(plan.shape())
+                    .putAllViews(planner.views())
+                    .setHasWindows(plan.sources.stream()
+                            .anyMatch(source -> source.windows().isPresent()))
                     .setHasTotals(plan.totals.isPresent())
                     .setTableKey(plan.tableKey.isPresent() ? output.lookupColumn() : "")
                     .clearColumns()
@@ -65,14 +70,23 @@ while (true) { LivePlan plan = bound.plan(); LiveOutput output = bound.output();
                     .build();
             if (!columns.equals(announced))
                 link.respond(SqlResponse.newBuilder().setColumns(columns));
-            announced = columns; for (SqlNotice notice : planner.notices()) { link.respond(SqlResponse.newBuilder().setNotice(notice)); checkpoint = checkpoint.toBuilder().setLastNotice(notice.getMessage()).build(); }
+            announced = columns;
+            for (SqlNotice notice : planner.notices()) {
+                link.respond(SqlResponse.newBuilder().setNotice(notice));
+                checkpoint = checkpoint.toBuilder()
+                        .setLastNotice(notice.getMessage())
+                        .build();
+            }
             if (!statement.getRequest().getDescribeOnly()) {
                 if (plan.tableKey.isPresent())
                     output.loadTable(planner.settledLatest(
                             statement.getTarget().getResults().getName()));
                 plan.totals.ifPresent(totals ->
                         totals.load(planner.settledLatest(statement.getTarget().getStateTopic())));
-                LiveRun.End end = new LiveRun(duck, link, plan, statement, output, bound.skipped(), checkpoint).untilColumnsChange(); checkpoint = end.checkpoint(); bound = bindWidened(query, end.survey());
+                LiveRun.End end = new LiveRun(duck, link, plan, statement, output, bound.skipped(), checkpoint)
+                        .untilColumnsChange();
+                checkpoint = end.checkpoint();
+                bound = bindWidened(query, end.survey());
             }
             if (statement.getRequest().getDescribeOnly() || plan.tableKey.isPresent()) {
                 link.send(FromEngine.newBuilder()
@@ -84,31 +98,51 @@ while (true) { LivePlan plan = bound.plan(); LiveOutput output = bound.output();
 
     private record Bound(LivePlan plan, Skipped skipped, LiveOutput output) {}
 
-private Bound bind(ObjectNode query) {
-Optional<LiveTarget> target = statement.hasTarget() ? Optional.of(statement.getTarget()) : Optional.empty();
-LivePlan plan = planner.withRetries(() -> new LivePlan(duck, link, planner, query, target));
-Skipped skipped = new Skipped(link, statement.getTarget());
-return new Bound(plan, skipped, new LiveOutput(duck, link, plan, statement, skipped, rowBytesMax)); }
+    private Bound bind(ObjectNode query) {
+        Optional<LiveTarget> target = statement.hasTarget() ? Optional.of(statement.getTarget()) : Optional.empty();
+        LivePlan plan = planner.withRetries(() -> new LivePlan(duck, link, planner, query, target));
+        Skipped skipped = new Skipped(link, statement.getTarget());
+        return new Bound(plan, skipped, new LiveOutput(duck, link, plan, statement, skipped, rowBytesMax));
+    }
 
-/** Binds the query with the new and wider columns, except those with which it would not be valid. Their values count as unreadable. */
-private Bound bindWidened(ObjectNode query, FieldSurvey survey) {
-return tryToBind(query).orElseGet(() -> {
-List<String> widened = survey.widened(); widened.forEach(survey::fix);
-for (String field : widened) { survey.release(field); if (tryToBind(query).isEmpty()) survey.fix(field); }
-return bind(query); }); }
+    /** Binds the query with the new and wider columns, except those with which it would not be valid. Their values count as unreadable. */
+    private Bound bindWidened(ObjectNode query, FieldSurvey survey) {
+        return tryToBind(query).orElseGet(() -> {
+            List<String> widened = survey.widened();
+            widened.forEach(survey::fix);
+            for (String field : widened) {
+                survey.release(field);
+                if (tryToBind(query).isEmpty()) survey.fix(field);
+            }
+            return bind(query);
+        });
+    }
 
-private Optional<Bound> tryToBind(ObjectNode query) {
-try { return Optional.of(bind(query)); } catch (DuckSession.Failed failed) {
-if (!planner.explain(failed).state().code().matches("[24]2.*")) throw failed;
-} catch (SqlFailure failure) { if (failure.state() != SqlState.UNDEFINED_COLUMN) throw failure; }
-return Optional.empty(); }
+    private Optional<Bound> tryToBind(ObjectNode query) {
+        try {
+            return Optional.of(bind(query));
+        } catch (DuckSession.Failed failed) {
+            if (!planner.explain(failed).state().code().matches("[24]2.*")) throw failed;
+        } catch (SqlFailure failure) {
+            if (failure.state() != SqlState.UNDEFINED_COLUMN) throw failure;
+        }
+        return Optional.empty();
+    }
 
-private void checkReplay(LivePlan.Source source) {
+    private void checkReplay(LivePlan.Source source) {
         if (source.windows().isEmpty()) return;
         long neededMillis = source.windows().get().window().size() / 1000
                 + statement.getLive().getLatenessMs()
                 + RESTART_MILLIS;
-        if (source.topic().retentionMillis() < neededMillis) link.respond(SqlResponse.newBuilder().setNotice(SqlNotice.newBuilder().setMessage("retention of the topic \"" + source.topic().name() + "\" deletes records of open windows, which would be missing after a restart: set its retention.ms to at least " + neededMillis + ", or GROUP BY date_trunc(...) without a window, whose totals are stored"))); if (source.topic().compactionLagMillis().orElse(Long.MAX_VALUE) < neededMillis)
+        if (source.topic().retentionMillis() < neededMillis)
+            link.respond(SqlResponse.newBuilder()
+                    .setNotice(SqlNotice.newBuilder()
+                            .setMessage("retention of the topic \""
+                                    + source.topic().name()
+                                    + "\" deletes records of open windows, which would be missing after a restart: set its retention.ms to at least "
+                                    + neededMillis
+                                    + ", or GROUP BY date_trunc(...) without a window, whose totals are stored")));
+        if (source.topic().compactionLagMillis().orElse(Long.MAX_VALUE) < neededMillis)
             throw new SqlFailure(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                             "compaction of the topic \"" + source.topic().name()

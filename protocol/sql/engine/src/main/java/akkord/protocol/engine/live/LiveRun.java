@@ -1,9 +1,9 @@
 package akkord.protocol.engine.live;
 
-import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.plan.WindowCall;
+import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
@@ -84,9 +84,10 @@ final class LiveRun {
     }
 
     /** The checkpoint from which the next plan goes on, and the fields that have outgrown this one. */
-record End(LiveCheckpoint checkpoint, FieldSurvey survey) {}
+    record End(LiveCheckpoint checkpoint, FieldSurvey survey) {}
 
-End untilColumnsChange() { Feed.BUSY_QUERIES.incrementAndGet();
+    End untilColumnsChange() {
+        Feed.BUSY_QUERIES.incrementAndGet();
         try {
             catchUpLatest();
             readers.forEach(Reader::replay);
@@ -104,7 +105,9 @@ End untilColumnsChange() { Feed.BUSY_QUERIES.incrementAndGet();
         } catch (BatchTable.ColumnsChanged changed) {
             notices();
             return new End(plan.tableKey.isPresent() ? sent : checkpoint.build(), changed.survey);
-        } finally { Feed.BUSY_QUERIES.decrementAndGet(); }
+        } finally {
+            Feed.BUSY_QUERIES.decrementAndGet();
+        }
     }
 
     private void awaitWork() {
@@ -151,7 +154,8 @@ End untilColumnsChange() { Feed.BUSY_QUERIES.incrementAndGet();
         if (isTableStale) {
             long started = System.nanoTime();
             Problems found = new Problems(checkpoint.getTopic());
-            Optional<String> changedGroups = plan.totals.flatMap(Totals::narrowToChanges); computeGroups(found);
+            Optional<String> changedGroups = plan.totals.flatMap(Totals::narrowToChanges);
+            computeGroups(found);
             plan.totals.ifPresent(
                     totals -> totals.save(new RecordBuffer(link, target.getStateTopic(), RecordBuffer.REQUEST_BYTES)));
             output.table(found, changedGroups, this::send);

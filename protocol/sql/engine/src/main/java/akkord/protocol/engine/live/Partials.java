@@ -125,9 +125,11 @@ final class Partials {
     }
 
     /** Returns the columns of the GROUP BY, without the arguments of DISTINCT aggregates. */
-List<String> groupNames() { return keyNames.stream().filter(name -> name.startsWith("__g")).toList(); }
+    List<String> groupNames() {
+        return keyNames.stream().filter(name -> name.startsWith("__g")).toList();
+    }
 
-List<String> keyNames() {
+    List<String> keyNames() {
         return keyNames;
     }
 

@@ -91,7 +91,7 @@ final class ResultRecords {
      * @param record with its key in plain text, and perhaps its timestamp
      * @param row null for a tombstone
      * @param sourcePartition a record without a key goes to the same one, which keeps the order of the times
- * @param alsoWithKey whether one with a key does too, since its producer may have hashed the key otherwise than the node
+     * @param alsoWithKey whether one with a key does too, since its producer may have hashed the key otherwise than the node
      */
     Optional<String> write(NewRecord.Builder record, @Nullable SqlRow row, int sourcePartition, boolean alsoWithKey) {
         try {

@@ -35,11 +35,15 @@ record Selects(DuckSession duck, Aggregates aggregates) {
     }
 
     /** Whether each row of the SELECT depends on its own group only. */
-boolean hasIndependentGroups(JsonNode select) { return !groupKeys(select).isEmpty()
-&& !Trees.any(select.path("modifiers"), modifier -> Trees.type(modifier).matches("(LIMIT|DISTINCT).*"))
-&& Aggregates.own(select, node -> Trees.is(node, "WINDOW") || Trees.is(node, "SUBQUERY")).isEmpty(); }
+    boolean hasIndependentGroups(JsonNode select) {
+        return !groupKeys(select).isEmpty()
+                && !Trees.any(select.path("modifiers"), modifier -> Trees.type(modifier)
+                        .matches("(LIMIT|DISTINCT).*"))
+                && Aggregates.own(select, node -> Trees.is(node, "WINDOW") || Trees.is(node, "SUBQUERY"))
+                        .isEmpty();
+    }
 
-static boolean groupsByAll(JsonNode select) {
+    static boolean groupsByAll(JsonNode select) {
         return select.path("aggregate_handling").asText().equals("FORCE_AGGREGATES");
     }
 

@@ -1,12 +1,12 @@
 package akkord.protocol.engine.live;
 
-import java.util.stream.Collectors;
-import java.util.Optional;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.grpc.v1.NewRecord;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 
 /**
  * The running totals of a query without windows: a row of {@link Partials} for each group. Their source's records may be gone by the
@@ -14,26 +14,29 @@ import java.util.StringJoiner;
  */
 final class Totals {
     /** The view from which the query computes its rows. */
-static final String DUE = "__totals_due";
+    static final String DUE = "__totals_due";
 
-private static final String TABLE = "__totals";
-    
+    private static final String TABLE = "__totals";
 
     private final DuckSession duck;
     private final Partials partials;
     private final String ofBatch;
     private final List<DuckSession.Column> columns;
-    private final boolean areGroupsApart; private boolean isComputed; private long deleted;
+    private final boolean areGroupsApart;
+    private boolean isComputed;
+    private long deleted;
     private long unsaved;
 
     /** @param rows the FROM and WHERE that give the present batch's rows */
-    Totals(DuckSession duck, Partials partials, String rows, boolean areGroupsApart) { this.areGroupsApart = areGroupsApart;
+    Totals(DuckSession duck, Partials partials, String rows, boolean areGroupsApart) {
+        this.areGroupsApart = areGroupsApart;
         this.duck = duck;
         this.partials = partials;
         ofBatch = partials.ofGroups(rows);
         duck.execute("CREATE OR REPLACE TEMP TABLE " + TABLE + " AS SELECT *, '' AS __id, false AS __unsaved FROM ("
                 + partials.merge(ofBatch) + ") LIMIT 0");
-        duck.execute("CREATE OR REPLACE TEMP VIEW " + DUE + " AS FROM " + TABLE); columns = duck.describe("SELECT * EXCLUDE (__id, __unsaved) FROM " + TABLE);
+        duck.execute("CREATE OR REPLACE TEMP VIEW " + DUE + " AS FROM " + TABLE);
+        columns = duck.describe("SELECT * EXCLUDE (__id, __unsaved) FROM " + TABLE);
     }
 
     /** Equal for two queries that can share their totals. */
@@ -53,8 +56,8 @@ private static final String TABLE = "__totals";
     /** Adds the present batch. If that fails, nothing has changed. */
     void add() {
         duck.execute("CREATE OR REPLACE TEMP TABLE __added AS " + ofBatch);
-        String both = "SELECT * EXCLUDE (__unsaved) FROM " + TABLE + " t SEMI JOIN __added a ON " + same(partials.keyNames())
-                + " UNION ALL SELECT *, NULL FROM __added";
+        String both = "SELECT * EXCLUDE (__unsaved) FROM " + TABLE + " t SEMI JOIN __added a ON "
+                + same(partials.keyNames()) + " UNION ALL SELECT *, NULL FROM __added";
         duck.execute("CREATE OR REPLACE TEMP TABLE __merged AS "
                 + partials.merge(both, "coalesce(max(__id), CAST(uuid() AS VARCHAR)) AS __id"));
         deleted += duck.execute("DELETE FROM " + TABLE + " WHERE __id IN (SELECT __id FROM __merged)");
@@ -63,15 +66,24 @@ private static final String TABLE = "__totals";
     }
 
     /** Narrows {@link #DUE} to the groups that have changed, and returns a query for their keys. Empty if all must be computed. */
-Optional<String> narrowToChanges() {
-if (!areGroupsApart || !isComputed) { isComputed = true; return Optional.empty(); }
-duck.execute("CREATE OR REPLACE TEMP TABLE __changed AS FROM " + TABLE + " t SEMI JOIN (FROM " + TABLE + " WHERE __unsaved) a ON " + same(partials.groupNames()));
-duck.execute("CREATE OR REPLACE TEMP VIEW " + DUE + " AS FROM __changed");
-return Optional.of("SELECT " + String.join(", ", partials.groupNames()) + " FROM __changed"); }
+    Optional<String> narrowToChanges() {
+        if (!areGroupsApart || !isComputed) {
+            isComputed = true;
+            return Optional.empty();
+        }
+        duck.execute("CREATE OR REPLACE TEMP TABLE __changed AS FROM " + TABLE + " t SEMI JOIN (FROM " + TABLE
+                + " WHERE __unsaved) a ON " + same(partials.groupNames()));
+        duck.execute("CREATE OR REPLACE TEMP VIEW " + DUE + " AS FROM __changed");
+        return Optional.of("SELECT " + String.join(", ", partials.groupNames()) + " FROM __changed");
+    }
 
-private static String same(List<String> keys) { return keys.stream().map(key -> " AND t." + key + " IS NOT DISTINCT FROM a." + key).collect(Collectors.joining("", "true", "")); }
+    private static String same(List<String> keys) {
+        return keys.stream()
+                .map(key -> " AND t." + key + " IS NOT DISTINCT FROM a." + key)
+                .collect(Collectors.joining("", "true", ""));
+    }
 
-/** At least the number of rows that {@link #save} will write. */
+    /** At least the number of rows that {@link #save} will write. */
     long unsaved() {
         return unsaved;
     }

@@ -66,21 +66,27 @@ final class ColumnNames {
     private final Map<JsonNode, TopicTable> topics;
     private final Set<JsonNode> jsonNumbers = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
-    private final boolean keepsFractions; private boolean hasDivision;
+    private final boolean keepsFractions;
+    private boolean hasDivision;
 
-private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics, boolean keepsFractions) { this.keepsFractions = keepsFractions;
+    private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics, boolean keepsFractions) {
+        this.keepsFractions = keepsFractions;
         this.duck = duck;
         this.topics = topics;
     }
 
     /**
- * Rewrites the query, and returns whether it divides a JSON number.
- *
- * @param topics by the identity of their {@link TableReference#node}, which is not yet replaced
- * @param keepsFractions false divides a column of whole numbers as integers
- */
-static boolean resolve(DuckSession duck, ObjectNode query, Map<JsonNode, TopicTable> topics, boolean keepsFractions) {
-ColumnNames names = new ColumnNames(duck, topics, keepsFractions); if (!topics.isEmpty()) names.query(query, List.of(), Map.of()); return names.hasDivision; }
+     * Rewrites the query, and returns whether it divides a JSON number.
+     *
+     * @param topics by the identity of their {@link TableReference#node}, which is not yet replaced
+     * @param keepsFractions false divides a column of whole numbers as integers
+     */
+    static boolean resolve(
+            DuckSession duck, ObjectNode query, Map<JsonNode, TopicTable> topics, boolean keepsFractions) {
+        ColumnNames names = new ColumnNames(duck, topics, keepsFractions);
+        if (!topics.isEmpty()) names.query(query, List.of(), Map.of());
+        return names.hasDivision;
+    }
 
     /** Returns the result's columns. @param outer the columns of the enclosing queries, nearest first */
     private List<Column> query(JsonNode query, List<List<Column>> outer, Map<String, List<Column>> outerCtes) {
@@ -177,8 +183,10 @@ ColumnNames names = new ColumnNames(duck, topics, keepsFractions); if (!topics.i
                     .set(Trees.columnPath(node).size() - 1, column.get().column());
         if (column.map(Column::isJsonNumber).orElse(false)
                 || operands(node).stream().anyMatch(jsonNumbers::contains)) jsonNumbers.add(node);
-        if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node)))
-            { hasDivision = true; if (keepsFractions) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8"); }
+        if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node))) {
+            hasDivision = true;
+            if (keepsFractions) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
+        }
         if (Trees.functionName(node).equals(TreeDialect.TEXT) && jsonNumbers.contains(node.at("/children/0")))
             expression.put("function_name", "pg_json_number_text");
     }

@@ -1,10 +1,5 @@
 package akkord.protocol.engine.plan;
 
-import akkord.protocol.sql.Lexer;
-import akkord.protocol.grpc.v1.SqlNotice;
-import akkord.protocol.sql.SqlState;
-import java.text.Normalizer;
-import java.util.HashSet;
 import akkord.protocol.engine.catalog.Catalog;
 import akkord.protocol.engine.dialect.ErrorDialect;
 import akkord.protocol.engine.dialect.Shorthands;
@@ -20,12 +15,17 @@ import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.engine.topic.Topics;
 import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlRequest;
+import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import akkord.protocol.sql.SqlType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.text.Normalizer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,13 +40,21 @@ public final class Planner {
     private final SqlRequest request;
     private final Catalog catalog;
     private final TreeDialect dialect;
-    private final ErrorDialect errors; private final Views views; private final String definedView; private final boolean keepsOldResults; private boolean needsIntegers; private boolean hasDivision;
+    private final ErrorDialect errors;
+    private final Views views;
+    private final String definedView;
+    private final boolean keepsOldResults;
+    private boolean needsIntegers;
+    private boolean hasDivision;
 
     public Planner(DuckSession duck, Topics topics, RunStatement statement, String version) {
         this.duck = duck;
         this.topics = topics;
         request = statement.getRequest();
-        catalog = new Catalog(duck, topics, statement.getUser(), this::viewColumns); views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint()); definedView = statement.getDefinesView(); keepsOldResults = statement.getTarget().getKeepsOldResults();
+        catalog = new Catalog(duck, topics, statement.getUser(), this::viewColumns);
+        views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint());
+        definedView = statement.getDefinesView();
+        keepsOldResults = statement.getTarget().getKeepsOldResults();
         dialect = new TreeDialect(duck, statement.getUser(), version);
         errors = new ErrorDialect(request.getStatement());
     }
@@ -54,63 +62,104 @@ public final class Planner {
     /** For the topics as they are now. */
     public Plan plan() {
         if (!definedView.isEmpty()) return checkView();
-Optional<Explain> explain = Explain.parse(request.getStatement());
-if (explain.isEmpty()) return plan(parse());
-return explain.get().of(duck, plan(parse(explain.get().query())), !request.getDescribeOnly()); }
+        Optional<Explain> explain = Explain.parse(request.getStatement());
+        if (explain.isEmpty()) return plan(parse());
+        return explain.get().of(duck, plan(parse(explain.get().query())), !request.getDescribeOnly());
+    }
 
-private Plan checkView() {
-Plan plan = plan(views.expand(parseView(request.getStatement()), definedView));
-Set<String> names = new HashSet<>();
-for (DuckSession.Column column : plan.columns()) if (!names.add(column.name()))
-throw new SqlFailure(SqlState.AMBIGUOUS_COLUMN, "the view has two columns \"" + column.name() + "\"").withHint("Name them with AS.");
-return plan; }
+    private Plan checkView() {
+        Plan plan = plan(views.expand(parseView(request.getStatement()), definedView));
+        Set<String> names = new HashSet<>();
+        for (DuckSession.Column column : plan.columns())
+            if (!names.add(column.name()))
+                throw new SqlFailure(SqlState.AMBIGUOUS_COLUMN, "the view has two columns \"" + column.name() + "\"")
+                        .withHint("Name them with AS.");
+        return plan;
+    }
 
-private List<DuckSession.Column> viewColumns(TopicSnapshot view) {
-try { ObjectNode query = views.expand(parseView(view.view()), view.name());
-return withRetries(() -> bind(query.deepCopy(), true)).columns();
-} catch (DuckSession.Failed failed) { throw explain(failed); } }
+    private List<DuckSession.Column> viewColumns(TopicSnapshot view) {
+        try {
+            ObjectNode query = views.expand(parseView(view.view()), view.name());
+            return withRetries(() -> bind(query.deepCopy(), true)).columns();
+        } catch (DuckSession.Failed failed) {
+            throw explain(failed);
+        }
+    }
 
-private Plan plan(ObjectNode query) {
+    private Plan plan(ObjectNode query) {
         dialect.fixClock(query, System.currentTimeMillis());
         return withRetries(() -> bind(query.deepCopy(), !definedView.isEmpty()));
     }
 
     /** The statement's tree in DuckDB's dialect, with its tables not yet replaced. */
-    public ObjectNode parse() { return parse(Shorthands.expand(request.getStatement(), name -> topic(name).name())); }
+    public ObjectNode parse() {
+        return parse(
+                Shorthands.expand(request.getStatement(), name -> topic(name).name()));
+    }
 
-/** Returns the queries of the views that the statement reads, by their names. */
-public Map<String, String> views() { return views.texts(); }
+    /** Returns the queries of the views that the statement reads, by their names. */
+    public Map<String, String> views() {
+        return views.texts();
+    }
 
-private ObjectNode parse(String statement) { return views.expand(translate(request.toBuilder().setStatement(statement).build()), ""); }
+    private ObjectNode parse(String statement) {
+        return views.expand(
+                translate(request.toBuilder().setStatement(statement).build()), "");
+    }
 
-private ObjectNode parseView(String text) { return translate(SqlRequest.newBuilder().setStatement(text).build()); }
+    private ObjectNode parseView(String text) {
+        return translate(SqlRequest.newBuilder().setStatement(text).build());
+    }
 
-private ObjectNode translate(SqlRequest select) { Admission.checkStart(select.getStatement());
-ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid)); dialect.selectFromScalars(query); Admission.check(query);
+    private ObjectNode translate(SqlRequest select) {
+        Admission.checkStart(select.getStatement());
+        ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid));
+        dialect.selectFromScalars(query);
+        Admission.check(query);
         dialect.translate(query);
         return query;
     }
 
     /**
- * Binds a query. Tries again if a missing column is in records that were not surveyed or under a schema's former name, and with integer
- * division if a quotient stands where only an integer can.
- */
-public <T> T withRetries(Supplier<T> bind) {
-needsIntegers = false;
-while (true) {
-try { return bind.get(); } catch (DuckSession.Failed failed) {
-Optional<String> missing = ErrorDialect.missingColumn(failed);
-if (missing.isEmpty() && hasDivision && !needsIntegers) needsIntegers = true;
-else if (missing.isEmpty() || !(topics.findRareColumns() || topics.findFormerName(missing.get()))) throw failed; } } }
+     * Binds a query. Tries again if a missing column is in records that were not surveyed or under a schema's former name, and with integer
+     * division if a quotient stands where only an integer can.
+     */
+    public <T> T withRetries(Supplier<T> bind) {
+        needsIntegers = false;
+        while (true) {
+            try {
+                return bind.get();
+            } catch (DuckSession.Failed failed) {
+                Optional<String> missing = ErrorDialect.missingColumn(failed);
+                if (missing.isEmpty() && hasDivision && !needsIntegers) needsIntegers = true;
+                else if (missing.isEmpty() || !(topics.findRareColumns() || topics.findFormerName(missing.get())))
+                    throw failed;
+            }
+        }
+    }
 
-/** Makes the query's column references name their topics' fields. */
-public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) { hasDivision = ColumnNames.resolve(duck, query, tables, !keepsOldResults && !needsIntegers); }
+    /** Makes the query's column references name their topics' fields. */
+    public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) {
+        hasDivision = ColumnNames.resolve(duck, query, tables, !keepsOldResults && !needsIntegers);
+    }
 
-/** Returns the warnings about how the statement has read its topics so far. */
-public List<SqlNotice> notices() { List<SqlNotice> notices = new ArrayList<>(topics.notices());
-if (Lexer.tokens(request.getStatement()).stream().anyMatch(token -> token.text().contains("\u00a0") || !Normalizer.isNormalized(token.text(), Normalizer.Form.NFC)))
-notices.add(SqlNotice.newBuilder().setMessage("a text in the statement has a no-break space or an accent as a separate character, and equals only a text that has too").build()); if (needsIntegers) notices.add(SqlNotice.newBuilder().setMessage("the statement needs an integer quotient, so all its divisions of whole numbers drop the fraction; write div(a, b) where that is meant").build());
-return notices; }
+    /** Returns the warnings about how the statement has read its topics so far. */
+    public List<SqlNotice> notices() {
+        List<SqlNotice> notices = new ArrayList<>(topics.notices());
+        if (Lexer.tokens(request.getStatement()).stream()
+                .anyMatch(token ->
+                        token.text().contains("\u00a0") || !Normalizer.isNormalized(token.text(), Normalizer.Form.NFC)))
+            notices.add(SqlNotice.newBuilder()
+                    .setMessage(
+                            "a text in the statement has a no-break space or an accent as a separate character, and equals only a text that has too")
+                    .build());
+        if (needsIntegers)
+            notices.add(SqlNotice.newBuilder()
+                    .setMessage(
+                            "the statement needs an integer quotient, so all its divisions of whole numbers drop the fraction; write div(a, b) where that is meant")
+                    .build());
+        return notices;
+    }
 
     public TopicSnapshot topic(String name) {
         try {
@@ -133,7 +182,8 @@ return notices; }
         return errors.explain(failed, topics.columnNames());
     }
 
-    private Plan bind(ObjectNode query, boolean needsOnlyColumns) { List<String> reads = new ArrayList<>();
+    private Plan bind(ObjectNode query, boolean needsOnlyColumns) {
+        List<String> reads = new ArrayList<>();
         boolean hasParameters = Trees.any(query, node -> Trees.is(node, "PARAMETER"));
         List<TableReference> tables = TableReference.in(query);
         CatalogFilter filter = new CatalogFilter(tables);
@@ -154,7 +204,8 @@ return notices; }
                     ? ReadRange.ALL.withRecordsMax(0)
                     : new Pushdown(duck).range(reference, keyField(topic)).forLatest(reference.isLatest());
             TopicTable table = needsFields ? topic.table(range) : topic.withoutFields();
-            columns.put(reference.node(), table); reads.add(topic.explain(range) + (reference.isLatest() ? ", for the latest record of each key" : ""));
+            columns.put(reference.node(), table);
+            reads.add(topic.explain(range) + (reference.isLatest() ? ", for the latest record of each key" : ""));
             selects.add(() -> select(reference, topic, table, range));
         }
         resolveColumns(query, columns);

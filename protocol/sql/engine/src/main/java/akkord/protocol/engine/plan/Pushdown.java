@@ -20,8 +20,8 @@ final class Pushdown {
 
     /** Longer lists are not worth evaluating value by value. */
     private static final int VALUES_MAX = 100;
-/** Each key takes a query in each partition. */
-private static final int KEYS_MAX = 1000;
+    /** Each key takes a query in each partition. */
+    private static final int KEYS_MAX = 1000;
 
     /** Up to here a double holds every integer. */
     private static final double EXACT_MAX = 9e15;
@@ -59,7 +59,14 @@ private static final int KEYS_MAX = 1000;
         Set<String> keys = new LinkedHashSet<>();
         for (JsonNode value : comparison.values()) {
             if (Trees.any(value, part -> Trees.is(part, "COLLATE"))) return Optional.empty();
-            Optional<String> key = Trees.literal(value).filter(text -> value.at("/value/value").isTextual() != areIntegers).or(() -> evaluate("SELECT CASE WHEN typeof(v) IN (" + (areIntegers ? "'SMALLINT', 'INTEGER', 'BIGINT'" : "'VARCHAR'") + ") THEN CAST(v AS VARCHAR) END", value)).filter(text -> !text.startsWith("\\x"));
+            Optional<String> key = Trees.literal(value)
+                    .filter(text -> value.at("/value/value").isTextual() != areIntegers)
+                    .or(() -> evaluate(
+                            "SELECT CASE WHEN typeof(v) IN ("
+                                    + (areIntegers ? "'SMALLINT', 'INTEGER', 'BIGINT'" : "'VARCHAR'")
+                                    + ") THEN CAST(v AS VARCHAR) END",
+                            value))
+                    .filter(text -> !text.startsWith("\\x"));
             if (key.isEmpty()) return Optional.empty();
             keys.add(key.get());
         }

@@ -1,9 +1,9 @@
 package akkord.protocol.engine.plan;
 
 import akkord.protocol.engine.catalog.Catalog;
-import akkord.protocol.sql.Lexer;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -90,9 +90,11 @@ public record TableReference(
                 WindowCall.isWindow(node));
     }
 
-    boolean isCatalog() { return !isWindow && Catalog.has(schema, name); }
+    boolean isCatalog() {
+        return !isWindow && Catalog.has(schema, name);
+    }
 
-public boolean isLatest() {
+    public boolean isLatest() {
         return schema.equals(LATEST);
     }
 
@@ -125,15 +127,27 @@ public boolean isLatest() {
     }
 
     /** Puts a subquery in the table's place. */
-    public void replace(DuckSession duck, String query) { become(duck, "(" + query + ")"); }
+    public void replace(DuckSession duck, String query) {
+        become(duck, "(" + query + ")");
+    }
 
-/** Puts a parsed subquery in the table's place. */
-void replace(DuckSession duck, ObjectNode query) { replace(duck, "SELECT 1"); node.withObjectProperty("subquery").set("node", query); }
+    /** Puts a parsed subquery in the table's place. */
+    void replace(DuckSession duck, ObjectNode query) {
+        replace(duck, "SELECT 1");
+        node.withObjectProperty("subquery").set("node", query);
+    }
 
-/** Adds the schema {@code public}, so that no common table expression of an enclosing query can hide the topic. */
-void qualify(DuckSession duck) { if (schema.isEmpty() && !isWindow) become(duck, "public." + Lexer.quoteName(name)); }
+    /** Adds the schema {@code public}, so that no common table expression of an enclosing query can hide the topic. */
+    void qualify(DuckSession duck) {
+        if (schema.isEmpty() && !isWindow) become(duck, "public." + Lexer.quoteName(name));
+    }
 
-private void become(DuckSession duck, String table) {
-ObjectNode other = (ObjectNode) duck.parse("SELECT 1 FROM " + table + " AS t").path("from_table");
-other.put("alias", alias); other.set("sample", node.get("sample")); other.set("column_name_alias", node.get("column_name_alias")); node.removeAll().setAll(other); }
+    private void become(DuckSession duck, String table) {
+        ObjectNode other =
+                (ObjectNode) duck.parse("SELECT 1 FROM " + table + " AS t").path("from_table");
+        other.put("alias", alias);
+        other.set("sample", node.get("sample"));
+        other.set("column_name_alias", node.get("column_name_alias"));
+        node.removeAll().setAll(other);
+    }
 }

@@ -1,28 +1,27 @@
 package akkord.protocol.engine.topic;
 
-import akkord.protocol.grpc.engine.FieldSummaryOrBuilder;
-import akkord.protocol.grpc.v1.PartitionRecords;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.grpc.engine.FieldSummary;
 import akkord.protocol.grpc.engine.FieldSummary.Kind;
+import akkord.protocol.grpc.engine.FieldSummaryOrBuilder;
 import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.schemas.Field;
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the top-level fields of a topic's values. A field has the kind of its first value, unless that is a stray among its
@@ -32,10 +31,10 @@ public final class FieldSurvey {
     private static final int NAME_CHARS_MAX = 255;
 
     private static final int EARLY_VALUES = 100;
-/** The first value is a stray if more than this share of the early ones have one other kind. */
-private static final double OVERRULING_SHARE = 0.95;
+    /** The first value is a stray if more than this share of the early ones have one other kind. */
+    private static final double OVERRULING_SHARE = 0.95;
 
-private static final int PLACEHOLDER_CHARS_MAX = 7;
+    private static final int PLACEHOLDER_CHARS_MAX = 7;
     private static final Set<String> PLACEHOLDERS = Set.of("", "-", "?", "n/a", "na", "nan", "null", "none", "unknown");
 
     private final Map<String, FieldSummary.Builder> fields = new LinkedHashMap<>();
@@ -43,10 +42,10 @@ private static final int PLACEHOLDER_CHARS_MAX = 7;
     private final RecordDecoder decoder;
     private final int fieldsMax;
     private boolean hasEncodedKeys;
-/** The fields as they were before the last {@link #widen}. */
-private Map<String, FieldSummary> narrower = Map.of();
-/** The fields that keep an earlier column, or stay without one. */
-private final Map<String, Optional<FieldSummary>> fixed = new HashMap<>();
+    /** The fields as they were before the last {@link #widen}. */
+    private Map<String, FieldSummary> narrower = Map.of();
+    /** The fields that keep an earlier column, or stay without one. */
+    private final Map<String, Optional<FieldSummary>> fixed = new HashMap<>();
 
     /** The fields of the present record, which count only if all of it is valid. */
     private final List<Seen> seen = new ArrayList<>();
@@ -58,38 +57,66 @@ private final Map<String, Optional<FieldSummary>> fixed = new HashMap<>();
         this.fieldsMax = fieldsMax;
         hasEncodedKeys = known.getHasEncodedKeys();
         writerSchemas = new LinkedHashSet<>(known.getWriterSchemasList());
-        for (FieldSummary field : known.getFieldsList()) fields.put(field.getName(), field.toBuilder()); for (String name : known.getFixedFieldsList()) fixed.put(name, Optional.ofNullable(fields.get(name)).map(FieldSummary.Builder::build));
+        for (FieldSummary field : known.getFieldsList()) fields.put(field.getName(), field.toBuilder());
+        for (String name : known.getFixedFieldsList())
+            fixed.put(name, Optional.ofNullable(fields.get(name)).map(FieldSummary.Builder::build));
     }
 
     /** Records may come in any order: within a partition the offset says which is first, and between partitions the timestamp. */
-    void add(int partition, FetchedRecord record) { add(partition, record, true); }
+    void add(int partition, FetchedRecord record) {
+        add(partition, record, true);
+    }
 
-private static boolean isEarlier(int partition, FetchedRecord record, FieldSummary.Builder field) { return field.getFirstPartition() == partition ? record.getOffset() < field.getFirstOffset() : record.getTimestampMs() < field.getFirstTimestampMs(); }
+    private static boolean isEarlier(int partition, FetchedRecord record, FieldSummary.Builder field) {
+        return field.getFirstPartition() == partition
+                ? record.getOffset() < field.getFirstOffset()
+                : record.getTimestampMs() < field.getFirstTimestampMs();
+    }
 
-/** For a live query: adds new fields and makes room for more digits, but changes no column's kind. */
-public void widen(List<PartitionRecords> batch) {
-narrower = summaries().stream().collect(Collectors.toMap(FieldSummary::getName, field -> field));
-for (PartitionRecords part : batch) part.getRecordsList().forEach(record -> add(part.getPartition(), record, false)); }
+    /** For a live query: adds new fields and makes room for more digits, but changes no column's kind. */
+    public void widen(List<PartitionRecords> batch) {
+        narrower = summaries().stream().collect(Collectors.toMap(FieldSummary::getName, field -> field));
+        for (PartitionRecords part : batch)
+            part.getRecordsList().forEach(record -> add(part.getPartition(), record, false));
+    }
 
-/** Returns the fields to which the last {@link #widen} has given a column or another type. */
-public List<String> widened() { return summaries().stream().filter(field -> !narrower.containsKey(field.getName()) || !FieldType.of(narrower.get(field.getName())).equals(FieldType.of(field))).map(FieldSummary::getName).toList(); }
+    /** Returns the fields to which the last {@link #widen} has given a column or another type. */
+    public List<String> widened() {
+        return summaries().stream()
+                .filter(field -> !narrower.containsKey(field.getName())
+                        || !FieldType.of(narrower.get(field.getName())).equals(FieldType.of(field)))
+                .map(FieldSummary::getName)
+                .toList();
+    }
 
-/** Keeps the field as it was before the last {@link #widen}, until {@link #release}. */
-public void fix(String field) { fixed.put(field, Optional.ofNullable(narrower.get(field))); }
+    /** Keeps the field as it was before the last {@link #widen}, until {@link #release}. */
+    public void fix(String field) {
+        fixed.put(field, Optional.ofNullable(narrower.get(field)));
+    }
 
-public void release(String field) { fixed.remove(field); }
+    public void release(String field) {
+        fixed.remove(field);
+    }
 
-/** Fixes each field's kind, for a live query. @param byMajority whether that is the kind that most of the early values have */
-void settleKinds(boolean byMajority) { fields.values().forEach(field -> field.setKind(kind(field, byMajority ? 0.5 : OVERRULING_SHARE)).clearEarlyKinds()); }
+    /** Fixes each field's kind, for a live query. @param byMajority whether that is the kind that most of the early values have */
+    void settleKinds(boolean byMajority) {
+        fields.values().forEach(field -> field.setKind(kind(field, byMajority ? 0.5 : OVERRULING_SHARE))
+                .clearEarlyKinds());
+    }
 
-/** Returns the kind of the field's column. */
-static Kind kind(FieldSummaryOrBuilder field) { return kind(field, OVERRULING_SHARE); }
+    /** Returns the kind of the field's column. */
+    static Kind kind(FieldSummaryOrBuilder field) {
+        return kind(field, OVERRULING_SHARE);
+    }
 
-private static Kind kind(FieldSummaryOrBuilder field, double overrulingShare) {
-for (Kind kind : Kind.values()) if (Collections.frequency(field.getEarlyKindsList(), kind) > overrulingShare * field.getEarlyKindsCount()) return kind;
-return field.getKind(); }
+    private static Kind kind(FieldSummaryOrBuilder field, double overrulingShare) {
+        for (Kind kind : Kind.values())
+            if (Collections.frequency(field.getEarlyKindsList(), kind) > overrulingShare * field.getEarlyKindsCount())
+                return kind;
+        return field.getKind();
+    }
 
-private void add(int partition, FetchedRecord record, boolean mayChangeKinds) {
+    private void add(int partition, FetchedRecord record, boolean mayChangeKinds) {
         hasEncodedKeys = hasEncodedKeys || decoder.key(record) != null;
         RecordDecoder.Decoded decoded = decoder.value(record);
         byte[] json = decoded == null ? record.getValue().toByteArray() : decoded.json();
@@ -107,14 +134,17 @@ private void add(int partition, FetchedRecord record, boolean mayChangeKinds) {
                             .orElse(null);
             FieldSummary typed = declared == null ? null : summary(declared);
             Kind kind = typed == null ? value.kind() : typed.getKind();
-            if (rank(kind) > rank(field.getKind()) || (rank(kind) == rank(field.getKind()) && mayChangeKinds && isEarlier(partition, record, field)))
+            if (rank(kind) > rank(field.getKind())
+                    || (rank(kind) == rank(field.getKind()) && mayChangeKinds && isEarlier(partition, record, field)))
                 field.setKind(kind)
                         .setHasSchema(typed != null)
                         .setStringKind(typed == null ? "" : typed.getStringKind())
                         .setFirstPartition(partition)
                         .setFirstOffset(record.getOffset())
                         .setFirstTimestampMs(record.getTimestampMs());
-            if (mayChangeKinds && rank(kind) > Kind.PLACEHOLDERS_VALUE && field.getEarlyKindsCount() < EARLY_VALUES) field.addEarlyKinds(kind); if (kind == Kind.NUMBERS) (declared == null ? value.size() : NumberSize.of(declared)).widen(field);
+            if (mayChangeKinds && rank(kind) > Kind.PLACEHOLDERS_VALUE && field.getEarlyKindsCount() < EARLY_VALUES)
+                field.addEarlyKinds(kind);
+            if (kind == Kind.NUMBERS) (declared == null ? value.size() : NumberSize.of(declared)).widen(field);
         }
     }
 
@@ -137,12 +167,15 @@ private void add(int partition, FetchedRecord record, boolean mayChangeKinds) {
     }
 
     List<FieldSummary> summaries() {
-        return fields.values().stream().flatMap(field -> fixed.getOrDefault(field.getName(), Optional.of(field.build())).stream()).toList();
+        return fields.values().stream()
+                .flatMap(field -> fixed.getOrDefault(field.getName(), Optional.of(field.build())).stream())
+                .toList();
     }
 
     TopicColumns.Builder columns() {
         return TopicColumns.newBuilder()
-                .addAllFields(summaries()).addAllFixedFields(fixed.keySet())
+                .addAllFields(summaries())
+                .addAllFixedFields(fixed.keySet())
                 .setHasEncodedKeys(hasEncodedKeys)
                 .addAllWriterSchemas(writerSchemas);
     }

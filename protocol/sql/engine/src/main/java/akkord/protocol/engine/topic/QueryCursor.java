@@ -43,7 +43,7 @@ final class QueryCursor implements RecordCursor {
     /** Whether the open query reads beyond the partition's span. */
     private boolean isInTail;
 
-private boolean onlyCounts;
+    private boolean onlyCounts;
 
     /**
      * @param spans the offsets to read, by partition
@@ -84,9 +84,12 @@ private boolean onlyCounts;
         return partition;
     }
 
-    @Override public void omitContents() { onlyCounts = true; }
+    @Override
+    public void omitContents() {
+        onlyCounts = true;
+    }
 
-@Override
+    @Override
     public void close() {
         if (query != NONE) link.request(NodeCall.newBuilder().setId(query).setClose(true));
         query = NONE;
@@ -105,7 +108,8 @@ private boolean onlyCounts;
                 .setFromOffset(span.from())
                 .setBelowOffset(span.below())
                 .setBelowIsCommitted(!isInTail)
-                .setNewestFirst(range.onlyLatest()).setMaxRecords(range.onlyLatest() ? 1 : recordsLeft)
+                .setNewestFirst(range.onlyLatest())
+                .setMaxRecords(range.onlyLatest() ? 1 : recordsLeft)
                 .setResponseBytes(RESPONSE_BYTES);
         if (range.timesMillis().from() != Long.MIN_VALUE)
             request.setSinceMs(range.timesMillis().from());

@@ -10,9 +10,16 @@ import java.util.function.IntPredicate;
  * @param recordsMax the statement uses only so many, from the start
  * @param onlyLatest whether only the last record of each of the keys is needed
  */
-public record ReadRange(IntPredicate partitions, Span offsets, Span timesMillis, List<String> keys, long recordsMax, boolean onlyLatest) {
+public record ReadRange(
+        IntPredicate partitions,
+        Span offsets,
+        Span timesMillis,
+        List<String> keys,
+        long recordsMax,
+        boolean onlyLatest) {
 
-    public static final ReadRange ALL = new ReadRange(partition -> true, Span.ALL, Span.ALL, List.of(), Long.MAX_VALUE, false);
+    public static final ReadRange ALL =
+            new ReadRange(partition -> true, Span.ALL, Span.ALL, List.of(), Long.MAX_VALUE, false);
 
     public record Span(long from, long below) {
         public static final Span ALL = new Span(Long.MIN_VALUE, Long.MAX_VALUE);
@@ -59,5 +66,9 @@ public record ReadRange(IntPredicate partitions, Span offsets, Span timesMillis,
         return new ReadRange(partitions, offsets, timesMillis, keys, most, onlyLatest);
     }
 
-public ReadRange forLatest(boolean isLatest) { return isLatest && !keys.isEmpty() ? new ReadRange(partitions, offsets, timesMillis, keys, recordsMax, true) : this; }
+    public ReadRange forLatest(boolean isLatest) {
+        return isLatest && !keys.isEmpty()
+                ? new ReadRange(partitions, offsets, timesMillis, keys, recordsMax, true)
+                : this;
+    }
 }

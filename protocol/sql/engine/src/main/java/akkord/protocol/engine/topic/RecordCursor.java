@@ -13,8 +13,8 @@ public interface RecordCursor extends AutoCloseable {
     /** Of the last record. */
     int partition();
 
-/** Allows the records to be empty, for a scan that only counts them. */
-default void omitContents() {}
+    /** Allows the records to be empty, for a scan that only counts them. */
+    default void omitContents() {}
 
     @Override
     void close();

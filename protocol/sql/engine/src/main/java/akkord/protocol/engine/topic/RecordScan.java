@@ -63,7 +63,9 @@ final class RecordScan implements RowSource.Scan {
         this.problems = problems;
         for (int column : columns)
             if (column >= RECORD.length) fields.put(field(column).name(), new FieldVector(field(column), CHUNK_ROWS));
-        if (Arrays.stream(columns).allMatch(column -> column == RecordColumn.PARTITION.ordinal())) cursor.omitContents(); vectors = fields.values().toArray(FieldVector[]::new);
+        if (Arrays.stream(columns).allMatch(column -> column == RecordColumn.PARTITION.ordinal()))
+            cursor.omitContents();
+        vectors = fields.values().toArray(FieldVector[]::new);
         readsAllFields = !table.isDeclared() && fields.size() == table.fields().size();
     }
 

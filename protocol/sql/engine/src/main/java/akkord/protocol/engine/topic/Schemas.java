@@ -51,9 +51,13 @@ public final class Schemas {
         return found;
     }
 
-    boolean hasField(String id, String name) { return find(new SchemaId.Numeric(Integer.parseInt(id))).stream().flatMap(found -> found.schema().payloadType().fields().stream()).anyMatch(field -> field.name().equalsIgnoreCase(name)); }
+    boolean hasField(String id, String name) {
+        return find(new SchemaId.Numeric(Integer.parseInt(id))).stream()
+                .flatMap(found -> found.schema().payloadType().fields().stream())
+                .anyMatch(field -> field.name().equalsIgnoreCase(name));
+    }
 
-boolean mayRead(String id) {
+    boolean mayRead(String id) {
         try {
             find(new SchemaId.Numeric(Integer.parseInt(id)));
             return true;

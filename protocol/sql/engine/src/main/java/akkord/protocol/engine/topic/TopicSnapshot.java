@@ -1,6 +1,5 @@
 package akkord.protocol.engine.topic;
 
-import akkord.protocol.sql.Lexer;
 import akkord.protocol.engine.duckdb.RowSource;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.topic.ReadRange.Span;
@@ -14,6 +13,7 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.schemas.wire.SchemaId;
 import akkord.protocol.sql.DeclaredColumn;
+import akkord.protocol.sql.Lexer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +48,9 @@ public final class TopicSnapshot {
     /** The columns that a named live query has stored, which later changes of the topic do not affect. */
     private final Optional<TopicColumns> stored;
 
-    private final String declared; private final Schemas schemas; private final boolean isAsWritten;
+    private final String declared;
+    private final Schemas schemas;
+    private final boolean isAsWritten;
     private final List<Problems> problems = new CopyOnWriteArrayList<>();
 
     /** By partition. */
@@ -64,15 +66,18 @@ public final class TopicSnapshot {
             EngineSetup setup,
             TopicState state,
             Schemas schemas,
-            Optional<TopicColumns> stored, boolean isAsWritten, Progress discovery, Progress scans) { this.schemas = schemas; this.isAsWritten = isAsWritten;
+            Optional<TopicColumns> stored,
+            boolean isAsWritten,
+            Progress discovery,
+            Progress scans) {
+        this.schemas = schemas;
+        this.isAsWritten = isAsWritten;
         this.link = link;
         this.setup = setup;
         this.state = state;
         this.stored = stored;
         declared = stored.map(TopicColumns::getDeclaredColumns).orElse(state.getDeclaredColumns());
-        decoder = new RecordDecoder(
-                schemas,
-                this::tableSchema);
+        decoder = new RecordDecoder(schemas, this::tableSchema);
         this.discovery = discovery;
         this.scans = scans;
         spans = state.getPartitionsList().stream()
@@ -88,17 +93,27 @@ public final class TopicSnapshot {
                 .toList();
     }
 
-    private Optional<Schemas.Registered> tableSchema() { if (isAsWritten) return Optional.empty();
-int id = stored.map(TopicColumns::getTableSchema).orElse(0); return id > 0 ? schemas.find(new SchemaId.Numeric(id)) : schemas.latest(name() + "-value"); }
+    private Optional<Schemas.Registered> tableSchema() {
+        if (isAsWritten) return Optional.empty();
+        int id = stored.map(TopicColumns::getTableSchema).orElse(0);
+        return id > 0 ? schemas.find(new SchemaId.Numeric(id)) : schemas.latest(name() + "-value");
+    }
 
-/** Whether records were written with this field, which resolving them against the table's schema renames. */
-boolean hasFormerName(String column) { return !isAsWritten && stored.isEmpty() && declared.isBlank() && table().fields().stream().noneMatch(field -> field.name().equalsIgnoreCase(column))
-&& survey.columns().getWriterSchemasList().stream().anyMatch(id -> schemas.hasField(id, column)); }
+    /** Whether records were written with this field, which resolving them against the table's schema renames. */
+    boolean hasFormerName(String column) {
+        return !isAsWritten
+                && stored.isEmpty()
+                && declared.isBlank()
+                && table().fields().stream().noneMatch(field -> field.name().equalsIgnoreCase(column))
+                && survey.columns().getWriterSchemasList().stream().anyMatch(id -> schemas.hasField(id, column));
+    }
 
-/** Returns the same records, each decoded by its own schema alone. */
-TopicSnapshot asWritten() { return new TopicSnapshot(link, setup, state, schemas, stored, true, discovery, scans); }
+    /** Returns the same records, each decoded by its own schema alone. */
+    TopicSnapshot asWritten() {
+        return new TopicSnapshot(link, setup, state, schemas, stored, true, discovery, scans);
+    }
 
-/** What the node remembers, unless that came from another version of the table's schema, or from a schema that this user may not read. */
+    /** What the node remembers, unless that came from another version of the table's schema, or from a schema that this user may not read. */
     private TopicColumns remembered(Schemas schemas) {
         TopicColumns known = state.getColumns();
         boolean isValid = known.getWriterSchemasCount() == 0
@@ -113,15 +128,19 @@ TopicSnapshot asWritten() { return new TopicSnapshot(link, setup, state, schemas
     }
 
     /** Returns the query for which the topic's name stands; empty unless the topic is a view. */
-public String view() { return state.getView().strip(); }
+    public String view() {
+        return state.getView().strip();
+    }
 
-public boolean hasOpenTransaction() {
+    public boolean hasOpenTransaction() {
         return state.getPartitionsList().stream().anyMatch(OffsetSpan::getHasOpenTransaction);
     }
 
-    public long retentionMillis() { return state.hasRetentionMs() ? state.getRetentionMs() : Long.MAX_VALUE; }
+    public long retentionMillis() {
+        return state.hasRetentionMs() ? state.getRetentionMs() : Long.MAX_VALUE;
+    }
 
-/** How long a tombstone stays at least. */
+    /** How long a tombstone stays at least. */
     public long deleteRetentionMillis() {
         return state.hasCompactionLagMs() ? state.getDeleteRetentionMs() : Long.MAX_VALUE;
     }
@@ -130,7 +149,8 @@ public boolean hasOpenTransaction() {
     public TopicColumns columns() {
         return survey.columns()
                 .setTopicId(id())
-                .setDeclaredColumns(declared).setAsWritten(isAsWritten)
+                .setDeclaredColumns(declared)
+                .setAsWritten(isAsWritten)
                 .setTableSchema(usesSchema() ? decoder.tableSchema() : 0)
                 .build();
     }
@@ -168,7 +188,9 @@ public boolean hasOpenTransaction() {
     public TopicTable table(ReadRange range) {
         isQueried = true;
         if (stored.isPresent() || (!declared.isBlank() && range.keys().isEmpty())) return table();
-        if (range.onlyLatest() && !keyColumn().isEmpty() && !survey.summaries().isEmpty()) survey(unsurveyed, lookedUp(range)); else if (range.equals(ReadRange.ALL) || count(unsurveyed) <= setup.getDiscoveryRecordsMax()) surveyAll();
+        if (range.onlyLatest() && !keyColumn().isEmpty() && !survey.summaries().isEmpty())
+            survey(unsurveyed, lookedUp(range));
+        else if (range.equals(ReadRange.ALL) || count(unsurveyed) <= setup.getDiscoveryRecordsMax()) surveyAll();
         else {
             sample();
             // The first records of the topic are not the first of its unsurveyed part.
@@ -179,15 +201,23 @@ public boolean hasOpenTransaction() {
     }
 
     /** Returns the columns with which a live query begins. @param byMajority whether a field has the kind of most of its values, as in 0.3.0 */
-public TopicTable liveTable(boolean byMajority) {
-// A later plan of the same query keeps the kinds.
-if (!isQueried) { table(ReadRange.ALL.withRecordsMax(0)); survey.settleKinds(byMajority); } return table(); }
+    public TopicTable liveTable(boolean byMajority) {
+        // A later plan of the same query keeps the kinds.
+        if (!isQueried) {
+            table(ReadRange.ALL.withRecordsMax(0));
+            survey.settleKinds(byMajority);
+        }
+        return table();
+    }
 
-/** Returns the columns, and reads records only if none is known. */
-public TopicTable knownTable() { return survey.summaries().isEmpty() ? sampledTable() : table(); }
+    /** Returns the columns, and reads records only if none is known. */
+    public TopicTable knownTable() {
+        return survey.summaries().isEmpty() ? sampledTable() : table();
+    }
 
-/** The columns of the newest records and of those surveyed before. For listing many topics. */
-    public TopicTable sampledTable() { if (!declared.isBlank()) return table();
+    /** The columns of the newest records and of those surveyed before. For listing many topics. */
+    public TopicTable sampledTable() {
+        if (!declared.isBlank()) return table();
         if (count(unsurveyed) <= SAMPLE_RECORDS) surveyAll();
         else sample();
         return table();
@@ -241,14 +271,20 @@ public TopicTable knownTable() { return survey.summaries().isEmpty() ? sampledTa
     }
 
     /** Says for EXPLAIN which records a scan of the range reads. */
-public String explain(ReadRange wanted) {
-ReadRange range = lookedUp(wanted); List<Span> part = within(spans(), range);
-return "Read " + Lexer.quoteName(name()) + ": " + part.stream().filter(span -> !span.isEmpty()).count() + " of " + part.size() + " partitions, "
-+ Math.min(range.recordsMax(), count(part)) + " of " + count(spans) + " offsets"
-+ (range.timesMillis().equals(Span.ALL) ? "" : ", narrowed by the time index")
-+ (range.keys().isEmpty() ? "" : ", narrowed by the key index to " + range.keys().size() + (range.keys().size() == 1 ? " key" : " keys")); }
+    public String explain(ReadRange wanted) {
+        ReadRange range = lookedUp(wanted);
+        List<Span> part = within(spans(), range);
+        return "Read " + Lexer.quoteName(name()) + ": "
+                + part.stream().filter(span -> !span.isEmpty()).count() + " of " + part.size() + " partitions, "
+                + Math.min(range.recordsMax(), count(part)) + " of " + count(spans) + " offsets"
+                + (range.timesMillis().equals(Span.ALL) ? "" : ", narrowed by the time index")
+                + (range.keys().isEmpty()
+                        ? ""
+                        : ", narrowed by the key index to " + range.keys().size()
+                                + (range.keys().size() == 1 ? " key" : " keys"));
+    }
 
-/** Counts that are reported with the statement's result. */
+    /** Counts that are reported with the statement's result. */
     public Problems newProblems() {
         Problems added = new Problems(name());
         problems.add(added);
@@ -266,7 +302,12 @@ return "Read " + Lexer.quoteName(name()) + ": " + part.stream().filter(span -> !
         Problems all = new Problems(name());
         problems.forEach(all::keepLarger);
         List<SqlNotice> notices = new ArrayList<>(all.notices());
-if (isAsWritten) notices.add(SqlNotice.newBuilder().setMessage("the statement names a field that the schema of \"" + name() + "\" has renamed, so each record has only the fields that it was written with").build()); return notices;
+        if (isAsWritten)
+            notices.add(SqlNotice.newBuilder()
+                    .setMessage("the statement names a field that the schema of \"" + name()
+                            + "\" has renamed, so each record has only the fields that it was written with")
+                    .build());
+        return notices;
     }
 
     /** The indexes know a key by its bytes, which for an encoded key are not its text. */

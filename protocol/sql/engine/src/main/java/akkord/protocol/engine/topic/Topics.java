@@ -1,15 +1,12 @@
 package akkord.protocol.engine.topic;
 
-import akkord.protocol.grpc.engine.TableNames;
-import java.util.Set;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.grpc.engine.EngineSetup;
 import akkord.protocol.grpc.engine.NodeCall;
+import akkord.protocol.grpc.engine.TableNames;
 import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.engine.TopicState;
-import akkord.protocol.grpc.v1.ListTopicsResponse;
 import akkord.protocol.grpc.v1.SqlNotice;
-import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.NearestName;
 import akkord.protocol.sql.SqlFailure;
@@ -19,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The topics as one statement sees them: those that its user may read, each as it was when the statement first named it. */
@@ -48,12 +46,18 @@ public final class Topics {
 
     /** Sorted. */
     public List<String> names() {
-        return listed().getAllList().stream().sorted().toList(); }
+        return listed().getAllList().stream().sorted().toList();
+    }
 
-/** Returns those of the {@link #names} that are views. */
-public Set<String> views() { return Set.copyOf(listed().getViewsList()); }
+    /** Returns those of the {@link #names} that are views. */
+    public Set<String> views() {
+        return Set.copyOf(listed().getViewsList());
+    }
 
-private TableNames listed() { if (names == null) names = link.call(NodeCall.newBuilder().setListTopics(true), TableNames.parser()); return names; }
+    private TableNames listed() {
+        if (names == null) names = link.call(NodeCall.newBuilder().setListTopics(true), TableNames.parser());
+        return names;
+    }
 
     /** The topic with this name, or else the only one whose name differs from it in case. */
     public TopicSnapshot get(String name) {
@@ -82,11 +86,15 @@ private TableNames listed() { if (names == null) names = link.call(NodeCall.newB
     }
 
     /** Reads the topics in which a schema has renamed this field as their records were written. Returns whether there is one. */
-public boolean findFormerName(String column) {
-List<TopicSnapshot> renaming = snapshots.values().stream().filter(topic -> topic.hasFormerName(column)).toList();
-renaming.forEach(topic -> snapshots.put(topic.name(), topic.asWritten())); return !renaming.isEmpty(); }
+    public boolean findFormerName(String column) {
+        List<TopicSnapshot> renaming = snapshots.values().stream()
+                .filter(topic -> topic.hasFormerName(column))
+                .toList();
+        renaming.forEach(topic -> snapshots.put(topic.name(), topic.asWritten()));
+        return !renaming.isEmpty();
+    }
 
-/** Of all topics that the statement has named. */
+    /** Of all topics that the statement has named. */
     public List<String> columnNames() {
         return snapshots.values().stream()
                 .flatMap(topic -> topic.table().columns().stream())
@@ -117,7 +125,15 @@ renaming.forEach(topic -> snapshots.put(topic.name(), topic.asWritten())); retur
                     .filter(columns ->
                             columns.getTopicId().equals(state.getColumns().getTopicId()))
                     .findAny();
-            return new TopicSnapshot(link, setup, state, schemas, own, own.filter(TopicColumns::getAsWritten).isPresent(), discovery, scans);
+            return new TopicSnapshot(
+                    link,
+                    setup,
+                    state,
+                    schemas,
+                    own,
+                    own.filter(TopicColumns::getAsWritten).isPresent(),
+                    discovery,
+                    scans);
         });
     }
 

@@ -1,8 +1,7 @@
 package akkord.protocol.services.sql;
 
-import akka.stream.javadsl.Sink;
-import java.util.function.Supplier;
 import akka.NotUsed;
+import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.RunStatement;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The gRPC service {@code Sql}. A node creates it for the first statement. Any thread. */
@@ -55,7 +55,7 @@ public final class SqlService {
     private final EnginePool subscriptions;
 
     private final EnginePool namedPool;
-    
+
     private final NamedQueries named;
 
     /** Kept here because engine processes come and go. */
@@ -67,11 +67,13 @@ public final class SqlService {
         queries = pool(
                 "query",
                 settings.niceness(),
-                new EnginePool.Size(settings.runningMax(), settings.runningMax(), settings.waitingMax(), "akkord.sql.running-max"));
+                new EnginePool.Size(
+                        settings.runningMax(), settings.runningMax(), settings.waitingMax(), "akkord.sql.running-max"));
         subscriptions = pool(
                 "subscriptions",
                 0,
-                new EnginePool.Size(settings.runningMax(),
+                new EnginePool.Size(
+                        settings.runningMax(),
                         settings.live().subscriptionsMax(),
                         settings.waitingMax(),
                         "akkord.sql.live.subscriptions-max"));
@@ -79,8 +81,12 @@ public final class SqlService {
         namedPool = pool(
                 "named",
                 0,
-                new EnginePool.Size(settings.runningMax(), settings.live().namedMax(), settings.live().namedMax(), "akkord.sql.live.named-max"));
-        
+                new EnginePool.Size(
+                        settings.runningMax(),
+                        settings.live().namedMax(),
+                        settings.live().namedMax(),
+                        "akkord.sql.live.named-max"));
+
         named = new NamedQueries(new LiveContext(
                 context.system(),
                 context.nodeId(),
@@ -149,9 +155,13 @@ public final class SqlService {
 
     private Source<SqlResponse, NotUsed> execute(CallerServices caller, SqlRequest request) {
         Optional<TableStatement> table = TableStatement.parse(request.getStatement());
-        if (table.isPresent()) return declare(request, table.get().command(), () -> table.get().execute(context, caller));
-Optional<ViewStatement> view = ViewStatement.parse(request.getStatement());
-if (view.isPresent()) return declare(request, view.get().command(), () -> view.get().execute(context, caller, check -> run(queries, caller, check).runWith(Sink.last(), context.system())));
+        if (table.isPresent())
+            return declare(request, table.get().command(), () -> table.get().execute(context, caller));
+        Optional<ViewStatement> view = ViewStatement.parse(request.getStatement());
+        if (view.isPresent())
+            return declare(request, view.get().command(), () -> view.get()
+                    .execute(context, caller, check -> run(queries, caller, check)
+                            .runWith(Sink.last(), context.system())));
         Optional<LiveStatement> live =
                 LiveStatement.parse(request.getStatement(), settings.live().lateness());
         if (live.isEmpty())
@@ -167,7 +177,8 @@ if (view.isPresent()) return declare(request, view.get().command(), () -> view.g
                 .map(FromEngine::getResponse);
     }
 
-    private Source<SqlResponse, NotUsed> declare(SqlRequest request, String command, Supplier<CompletionStage<?>> change) {
+    private Source<SqlResponse, NotUsed> declare(
+            SqlRequest request, String command, Supplier<CompletionStage<?>> change) {
         List<SqlResponse> done = List.of(
                 SqlResponse.newBuilder()
                         .setColumns(SqlColumns.getDefaultInstance())
@@ -176,7 +187,8 @@ if (view.isPresent()) return declare(request, view.get().command(), () -> view.g
                         .setDone(SqlDone.newBuilder().setCommand(command))
                         .build());
         if (request.getDescribeOnly()) return Source.from(done);
-        return Source.lazyCompletionStage(() -> CompletableFuture.completedFuture(command).thenCompose(begun -> change.get())
+        return Source.lazyCompletionStage(() -> CompletableFuture.completedFuture(command)
+                        .thenCompose(begun -> change.get())
                         .handle((result, failure) ->
                                 failure == null ? done : List.of(SqlErrors.response(SqlErrors.of(failure)))))
                 .mapConcat(responses -> responses);

@@ -44,9 +44,14 @@ record TableStatement(String topic, String columns, boolean replaces, boolean is
     }
 
     /** Consumes a topic's name, which may have dots. */
-static String topicName(Tokens in) { in.accept("public", "."); StringBuilder topic = new StringBuilder(in.name()); while (in.accept(".")) topic.append('.').append(in.name()); return topic.toString(); }
+    static String topicName(Tokens in) {
+        in.accept("public", ".");
+        StringBuilder topic = new StringBuilder(in.name());
+        while (in.accept(".")) topic.append('.').append(in.name());
+        return topic.toString();
+    }
 
-String command() {
+    String command() {
         return columns.isEmpty() ? "DROP TABLE" : "CREATE TABLE";
     }
 
@@ -54,7 +59,9 @@ String command() {
     CompletionStage<?> execute(SqlContext context, CallerServices caller) {
         context.rights(caller.caller()).require(Operation.DESCRIBE, Resource.topic(topic));
         Optional<TopicImage> existing = context.metadata().image().topic(topic);
-        if (existing.filter(ViewStatement::isView).isPresent()) throw new SqlFailure(SqlState.WRONG_OBJECT_TYPE, "\"" + topic + "\" is a view, not a table"); boolean isDeclared = existing.filter(image -> SqlTableSettings.isNamedIn(image.config()))
+        if (existing.filter(ViewStatement::isView).isPresent())
+            throw new SqlFailure(SqlState.WRONG_OBJECT_TYPE, "\"" + topic + "\" is a view, not a table");
+        boolean isDeclared = existing.filter(image -> SqlTableSettings.isNamedIn(image.config()))
                 .isPresent();
         boolean drops = columns.isEmpty();
         if (drops != isDeclared && !replaces) {

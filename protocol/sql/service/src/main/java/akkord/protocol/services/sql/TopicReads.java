@@ -1,8 +1,5 @@
 package akkord.protocol.services.sql;
 
-import java.util.Collections;
-import akkord.protocol.grpc.v1.FoundRecord;
-import akkord.protocol.grpc.engine.TableNames;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.typed.ActorSystem;
@@ -18,16 +15,16 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.engine.CallResult;
 import akkord.protocol.grpc.engine.NodeCall;
 import akkord.protocol.grpc.engine.OffsetSpan;
+import akkord.protocol.grpc.engine.TableNames;
 import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.engine.TopicState;
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
-import akkord.protocol.grpc.v1.ListTopicsResponse;
+import akkord.protocol.grpc.v1.FoundRecord;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryResponse;
-import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.Operation;
@@ -41,6 +38,7 @@ import akkord.protocol.time.Stages;
 import com.google.common.cache.Cache;
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,18 +129,30 @@ final class TopicReads implements EngineCalls {
 
     private SinkQueueWithCancel<QueryResponse> open(NodeCall call, ActorSystem<?> system) {
         SinkQueueWithCancel<QueryResponse> query = caller.service(Query.class)
-                .query(call.getQuery()).map(response -> call.getOnlyCounts() ? emptied(response) : response)
+                .query(call.getQuery())
+                .map(response -> call.getOnlyCounts() ? emptied(response) : response)
                 .runWith(Sink.<QueryResponse>queue().withAttributes(Attributes.inputBuffer(1, 1)), system);
         queries.put(call.getId(), query);
         return query;
     }
 
-    private static QueryResponse emptied(QueryResponse response) { return response.toBuilder().clearRecords().addAllRecords(Collections.nCopies(response.getRecordsCount(), FoundRecord.getDefaultInstance())).build(); }
+    private static QueryResponse emptied(QueryResponse response) {
+        return response.toBuilder()
+                .clearRecords()
+                .addAllRecords(Collections.nCopies(response.getRecordsCount(), FoundRecord.getDefaultInstance()))
+                .build();
+    }
 
-private TableNames readableTopics() { TableNames.Builder names = TableNames.newBuilder();
-for (TopicImage topic : context.metadata().image().topics().values()) {
-if (InternalTopics.includes(topic) || !rights.allows(Operation.READ, Resource.topic(topic.name()))) continue;
-names.addAll(topic.name()); if (ViewStatement.isView(topic)) names.addViews(topic.name()); } return names.build(); }
+    private TableNames readableTopics() {
+        TableNames.Builder names = TableNames.newBuilder();
+        for (TopicImage topic : context.metadata().image().topics().values()) {
+            if (InternalTopics.includes(topic) || !rights.allows(Operation.READ, Resource.topic(topic.name())))
+                continue;
+            names.addAll(topic.name());
+            if (ViewStatement.isView(topic)) names.addViews(topic.name());
+        }
+        return names.build();
+    }
 
     /** Checks the right first, so that the error does not reveal whether the topic exists. */
     private CompletionStage<TopicState> describe(String name) {
@@ -163,10 +173,13 @@ names.addAll(topic.name()); if (ViewStatement.isView(topic)) names.addViews(topi
             if (settings.cleanupPolicy().compacts())
                 state.setCompactionLagMs(settings.compaction().minLagMillis())
                         .setDeleteRetentionMs(settings.compaction().deleteRetentionMillis());
-            if (settings.cleanupPolicy().deletes() && settings.retentionMillis() >= 0) state.setRetentionMs(settings.retentionMillis()); SchemaValidation validation = SchemaValidation.of(topic.config());
+            if (settings.cleanupPolicy().deletes() && settings.retentionMillis() >= 0)
+                state.setRetentionMs(settings.retentionMillis());
+            SchemaValidation validation = SchemaValidation.of(topic.config());
             state.setDeclaredColumns(topic.config().getOrDefault(SqlTableSettings.COLUMNS, ""))
                     .setKeyColumn(topic.config().getOrDefault(SqlTableSettings.KEY, ""))
-                    .setView(topic.config().getOrDefault(SqlTableSettings.VIEW, "")).setRequiresJsonSchema(
+                    .setView(topic.config().getOrDefault(SqlTableSettings.VIEW, ""))
+                    .setRequiresJsonSchema(
                             validation != null && validation.values().level() == SchemaValidation.Level.JSON);
             for (TopicPartition partition : partitions) {
                 TopicCalls.Bounds span = Objects.requireNonNull(bounds.get(partition));

@@ -1,12 +1,9 @@
 package akkord.protocol.services.sql.live;
 
-import akkord.protocol.grpc.v1.SqlNotice;
-import java.util.function.Consumer;
-import akkord.protocol.services.sql.process.SqlErrors;
-import akkord.protocol.config.SqlTableSettings;
 import static akkord.protocol.services.sql.live.LiveStore.await;
 
 import akka.stream.javadsl.Sink;
+import akkord.protocol.config.SqlTableSettings;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveDefinition;
@@ -15,7 +12,7 @@ import akkord.protocol.grpc.engine.LiveTarget;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.engine.TargetTopic;
 import akkord.protocol.grpc.v1.SqlColumn;
-import akkord.protocol.grpc.v1.SqlError;
+import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.InternalTopics;
@@ -25,6 +22,7 @@ import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.sql.process.SqlErrors;
 import akkord.protocol.sql.NearestName;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -35,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +61,8 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
         LiveDefinition.Builder definition = LiveDefinition.newBuilder()
                 .setTimeZone(request.getTimeZone())
                 .setOptions(LiveStatement.usual(context.settings().live().lateness(), true))
-                .setOutputTopic(statement.topic()).setHasLevelFiveResults(context.metadata().image().allows(Feature.SQL_TABLES))
+                .setOutputTopic(statement.topic())
+                .setHasLevelFiveResults(context.metadata().image().allows(Feature.SQL_TABLES))
                 .setOwner(owner.principal())
                 .setOwnerHasPassword(context.hasPassword(owner))
                 .setOwnerAddress(ByteString.copyFrom(owner.address().getAddress()));
@@ -98,7 +98,8 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                 .setOwner(caller.caller().principal())
                 .setOwnerHasPassword(context.hasPassword(caller.caller()))
                 .setOwnerAddress(ByteString.copyFrom(caller.caller().address().getAddress()));
-        boolean keepsText = statement.select().isBlank(); if (!keepsText) definition.setHasLevelFiveResults(true);
+        boolean keepsText = statement.select().isBlank();
+        if (!keepsText) definition.setHasLevelFiveResults(true);
         LiveCheckpoint start =
                 check(name, definition, statement.options(), keepsText ? before.getSelect() : statement.select());
         boolean goesOn = !statement.options().containsKey("start");
@@ -116,7 +117,9 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
             definition
                     .setVersion(before.getVersion() + 1)
                     .setStart(before.getStart().toBuilder()
-                            .setTableKey(start.getTableKey()).clearViews().putAllViews(start.getViewsMap())
+                            .setTableKey(start.getTableKey())
+                            .clearViews()
+                            .putAllViews(start.getViewsMap())
                             .clearColumns()
                             .addAllColumns(start.getColumnsList()));
         }
@@ -216,8 +219,14 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                 .toList();
         for (String topic : written) {
             context.rights().apply(caller.caller()).require(Operation.WRITE, Resource.topic(topic));
-            InternalTopics.checkChange(context.metadata().image(), topic, null); if (context.metadata().image().topic(topic).filter(image -> image.config().containsKey(SqlTableSettings.VIEW)).isPresent())
-throw new SqlFailure(SqlState.WRONG_OBJECT_TYPE, "a live query cannot write into the view \"" + topic + "\"");
+            InternalTopics.checkChange(context.metadata().image(), topic, null);
+            if (context.metadata()
+                    .image()
+                    .topic(topic)
+                    .filter(image -> image.config().containsKey(SqlTableSettings.VIEW))
+                    .isPresent())
+                throw new SqlFailure(
+                        SqlState.WRONG_OBJECT_TYPE, "a live query cannot write into the view \"" + topic + "\"");
         }
         LiveTarget target = new LiveTopics(context).target(name, definition.build());
         TargetTopic errors = target.getErrors();
@@ -240,10 +249,13 @@ throw new SqlFailure(SqlState.WRONG_OBJECT_TYPE, "a live query cannot write into
                 .apply(caller, run)
                 .filter(each -> !each.getResponse().hasProgress())
                 .runWith(Sink.seq(), context.system()))) {
-            if (output.getResponse().hasError()) throw SqlErrors.of(output.getResponse().getError());
+            if (output.getResponse().hasError())
+                throw SqlErrors.of(output.getResponse().getError());
             if (output.getResponse().hasColumns())
                 checkColumns(output.getResponse().getColumns().getColumnsList());
-            if (output.getResponse().hasNotice()) notices.accept(output.getResponse().getNotice()); if (output.hasCheckpoint()) start = output.getCheckpoint();
+            if (output.getResponse().hasNotice())
+                notices.accept(output.getResponse().getNotice());
+            if (output.hasCheckpoint()) start = output.getCheckpoint();
         }
         if (Stream.concat(Stream.of(start), start.getMoreSourcesList().stream())
                 .anyMatch(source -> written.contains(source.getTopic())))

@@ -1,6 +1,5 @@
 package akkord.protocol.services.sql.live;
 
-import akkord.protocol.services.sql.process.SqlErrors;
 import static akkord.protocol.services.sql.live.LiveStore.await;
 
 import akka.stream.Attributes;
@@ -18,6 +17,7 @@ import akkord.protocol.security.Caller;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.sql.process.SqlErrors;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import java.net.InetAddress;
@@ -113,7 +113,9 @@ final class LiveRunner {
                                 ? stored.getCheckpoint()
                                 : definition.getStart());
         if (stored != null && stored.getVersion() != definition.getVersion())
-            status.getCheckpointBuilder().clearViews().putAllViews(definition.getStart().getViewsMap())
+            status.getCheckpointBuilder()
+                    .clearViews()
+                    .putAllViews(definition.getStart().getViewsMap())
                     .clearColumns()
                     .addAllColumns(definition.getStart().getColumnsList());
         commit(writer, status.setVersion(definition.getVersion()).setError(error));
@@ -123,7 +125,8 @@ final class LiveRunner {
                 .setRequest(SqlRequest.newBuilder()
                         .setStatement(definition.getSelect())
                         .setTimeZone(definition.getTimeZone()))
-                .setLive(definition.getOptions()).setHasExceededMemory(isIsolated)
+                .setLive(definition.getOptions())
+                .setHasExceededMemory(isIsolated)
                 .setTarget(new LiveTopics(context).target(name, definition))
                 .setCheckpoint(status.getCheckpoint());
         SinkQueueWithCancel<FromEngine> outputs = context.running()
@@ -153,8 +156,7 @@ final class LiveRunner {
                     await(pull).orElseThrow(() -> new SqlFailure(SqlState.ADMIN_SHUTDOWN, "the node is stopping"));
             requireOwner(definition);
             SqlResponse response = output.getResponse();
-            if (response.hasError())
-                throw SqlErrors.of(response.getError());
+            if (response.hasError()) throw SqlErrors.of(response.getError());
             if (response.hasDone()) return;
             if (output.hasWrite()) write(writer, definition, output.getWrite());
             if (output.hasCheckpoint()) {

@@ -26,13 +26,14 @@ record LiveTopics(LiveContext context) {
     private static final int GROWTH = 4;
 
     private static final int BATCH_BYTES_MAX = 16 << 20;
-/** Small segments are compacted soon, and each start of a table reads its topics. */
-private static final String SEGMENT_BYTES = "16777216";
+    /** Small segments are compacted soon, and each start of a table reads its topics. */
+    private static final String SEGMENT_BYTES = "16777216";
 
     LiveTarget target(String name, LiveDefinition definition) {
         LiveTarget.Builder target = LiveTarget.newBuilder()
                 .setName(name)
-                .setKeyColumn(definition.getKeyColumn()).setKeepsOldResults(!definition.getHasLevelFiveResults())
+                .setKeyColumn(definition.getKeyColumn())
+                .setKeepsOldResults(!definition.getHasLevelFiveResults())
                 .setStateTopic(definition.getStateTopic());
         TargetTopic.Builder results = describe(definition.getOutputTopic());
         if (definition.getUsesSchema() && results.getValues() == Encoding.PLAIN) results.setValues(Encoding.SCHEMA);
@@ -79,7 +80,9 @@ private static final String SEGMENT_BYTES = "16777216";
             String bytes = Long.toString(Math.min(BATCH_BYTES_MAX, (long) GROWTH * settings.maxMessageBytes()));
             errors.putConfig("max.message.bytes", bytes);
             results.putConfig("max.message.bytes", bytes);
-            if (!definition.getHasLevelFiveResults()) return; if (!start.getHasWindows()) results.setPartitions(source.partitions().size());
+            if (!definition.getHasLevelFiveResults()) return;
+            if (!start.getHasWindows())
+                results.setPartitions(source.partitions().size());
             if (!settings.cleanupPolicy().deletes()) results.putConfig("retention.ms", "-1");
             else if (source.config().containsKey("retention.ms"))
                 results.putConfig("retention.ms", Long.toString(settings.retentionMillis()));
@@ -87,7 +90,8 @@ private static final String SEGMENT_BYTES = "16777216";
         if (!start.getTableKey().isEmpty())
             results.clearPartitions()
                     .putConfig("cleanup.policy", "compact")
-                    .putConfig("segment.bytes", SEGMENT_BYTES).putConfig(SqlTableSettings.KEY, start.getTableKey());
+                    .putConfig("segment.bytes", SEGMENT_BYTES)
+                    .putConfig(SqlTableSettings.KEY, start.getTableKey());
         create(caller, results);
         create(caller, errors);
         create(

@@ -109,7 +109,8 @@ public final class NamedQueries {
 
     private List<SqlResponse> responses(LiveStatement statement, SqlRequest request, CallerServices caller)
             throws InterruptedException {
-        List<SqlNotice> notices = new ArrayList<>(); LiveChanges changes = new LiveChanges(context, store, caller, notices::add);
+        List<SqlNotice> notices = new ArrayList<>();
+        LiveChanges changes = new LiveChanges(context, store, caller, notices::add);
         List<SqlResponse> responses = new ArrayList<>();
         SqlColumns columns = statement instanceof LiveStatement.Show show
                 ? LiveListing.columns(show)
@@ -118,14 +119,16 @@ public final class NamedQueries {
         SqlDone.Builder done = SqlDone.newBuilder();
         if (request.getDescribeOnly()) done.setCommand("DESCRIBE");
         else if (statement instanceof LiveStatement.Show show) {
-            
+
             SqlRows rows = new LiveListing(context, store, changes).rows(show, notices::add);
             if (rows.getRowsCount() > 0)
                 responses.add(SqlResponse.newBuilder().setRows(rows).build());
-            
+
             done.setCommand("SELECT").setRows(rows.getRowsCount());
         } else done.setCommand(change(statement, request, changes) + " LIVE QUERY");
-        notices.forEach(notice -> responses.add(SqlResponse.newBuilder().setNotice(notice).build())); responses.add(SqlResponse.newBuilder().setDone(done).build());
+        notices.forEach(notice ->
+                responses.add(SqlResponse.newBuilder().setNotice(notice).build()));
+        responses.add(SqlResponse.newBuilder().setDone(done).build());
         return responses;
     }
 

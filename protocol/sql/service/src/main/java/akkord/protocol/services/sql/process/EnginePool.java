@@ -1,6 +1,5 @@
 package akkord.protocol.services.sql.process;
 
-import java.util.Comparator;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.sql.SqlFailure;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ public final class EnginePool {
 
     /**
      * @param processes how many isolated statements get a process of their own. The other statements share one more.
- * @param statements how many run at a time
+     * @param statements how many run at a time
      * @param waitingMax how many more may wait for one
      * @param setting the name of the limit, for the error
      */
@@ -31,9 +31,11 @@ public final class EnginePool {
 
     private record Turn(boolean isIsolated, CompletableFuture<EngineProcess> process) {}
 
-private static final class Slot {
+    private static final class Slot {
         final EngineProcess process;
-        int statements; boolean isIsolated; Cancellable idleTimer = Cancellable.alreadyCancelled();
+        int statements;
+        boolean isIsolated;
+        Cancellable idleTimer = Cancellable.alreadyCancelled();
 
         Slot(EngineProcess process) {
             this.process = process;
@@ -105,14 +107,19 @@ private static final class Slot {
     }
 
     private @Nullable EngineProcess take(boolean isIsolated) {
-if (slots.stream().mapToInt(slot -> slot.statements).sum() >= size.statements()) return null;
-List<Slot> alike = slots.stream().filter(slot -> slot.isIsolated == isIsolated).toList();
-Slot chosen = alike.stream().filter(slot -> slot.process.isAlive()).min(Comparator.comparingInt(slot -> slot.statements)).orElse(null);
-if (chosen == null || chosen.statements > 0) {
-if (alike.size() < (isIsolated ? size.processes() : 1)) chosen = start();
-// A process that is ending makes room for a new one.
-else if (chosen == null || alike.stream().anyMatch(slot -> !slot.process.isAlive())) return null; }
-chosen.isIsolated = isIsolated;
+        if (slots.stream().mapToInt(slot -> slot.statements).sum() >= size.statements()) return null;
+        List<Slot> alike =
+                slots.stream().filter(slot -> slot.isIsolated == isIsolated).toList();
+        Slot chosen = alike.stream()
+                .filter(slot -> slot.process.isAlive())
+                .min(Comparator.comparingInt(slot -> slot.statements))
+                .orElse(null);
+        if (chosen == null || chosen.statements > 0) {
+            if (alike.size() < (isIsolated ? size.processes() : 1)) chosen = start();
+            // A process that is ending makes room for a new one.
+            else if (chosen == null || alike.stream().anyMatch(slot -> !slot.process.isAlive())) return null;
+        }
+        chosen.isIsolated = isIsolated;
         chosen.statements++;
         chosen.idleTimer.cancel();
         return chosen.process;
@@ -154,8 +161,8 @@ chosen.isIsolated = isIsolated;
     private SqlFailure busy() {
         return new SqlFailure(
                 SqlState.INSUFFICIENT_RESOURCES,
-                "this node already runs " + size.statements() + " such statements ("
-                        + size.setting() + "): try again later, or at another node");
+                "this node already runs " + size.statements() + " such statements (" + size.setting()
+                        + "): try again later, or at another node");
     }
 
     private static SqlFailure stopping() {

@@ -128,7 +128,9 @@ public final class EngineStatement implements EngineProcess.Session {
         if (running == null) return;
         hasProgressed = true;
         heardNanos = System.nanoTime();
-        isWaiting = message.getCall().hasFetch() || message.getCall().hasDescribeTopic() || responses.size() + 1 >= RESPONSES_AHEAD;
+        isWaiting = message.getCall().hasFetch()
+                || message.getCall().hasDescribeTopic()
+                || responses.size() + 1 >= RESPONSES_AHEAD;
         if (message.hasCall()) {
             ToEngine.Builder reply = message();
             if (!isAnswered)
@@ -209,7 +211,11 @@ public final class EngineStatement implements EngineProcess.Session {
         CompletableFuture<Optional<FromEngine>> waiting = pull;
         if (waiting == null || (responses.isEmpty() && !isAnswered)) return;
         pull = null;
-        if (responses.size() >= RESPONSES_AHEAD) { heardNanos = System.nanoTime(); isWaiting = false; } if (process != null && !isAnswered) process.send(message().setDemand(1));
+        if (responses.size() >= RESPONSES_AHEAD) {
+            heardNanos = System.nanoTime();
+            isWaiting = false;
+        }
+        if (process != null && !isAnswered) process.send(message().setDemand(1));
         waiting.complete(Optional.ofNullable(responses.poll()));
     }
 

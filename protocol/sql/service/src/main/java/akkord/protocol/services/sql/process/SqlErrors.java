@@ -36,6 +36,9 @@ public final class SqlErrors {
         return new SqlFailure(state, call.getMessage());
     }
 
-/** Converts an error that an engine has sent. */
-public static SqlFailure of(SqlError error) { return new SqlFailure(SqlState.of(error.getSqlstate()), error.getMessage(), error.getHint(), error.getPosition()); }
+    /** Converts an error that an engine has sent. */
+    public static SqlFailure of(SqlError error) {
+        return new SqlFailure(
+                SqlState.of(error.getSqlstate()), error.getMessage(), error.getHint(), error.getPosition());
+    }
 }
