@@ -53,9 +53,10 @@ public record RecordPage(List<LogRecord> records, long nextOffset, long heapByte
         long next = from;
         try (DecodingPermit permit = DecodingPermit.open()) {
             BatchReader reader = new BatchReader(BackingArray.of(batches), 0, BatchReader.Filter.NONE, permit);
-            while (next < below && heapBytes < HEAP_BYTES_MAX) {
-                if (!reader.next() || reader.offset() >= below) next = below;
-                else if (reader.offset() >= from) {
+            for (boolean hasMore = true; hasMore && heapBytes < HEAP_BYTES_MAX; ) {
+                hasMore = reader.next();
+                if (!hasMore) next = below;
+                else if (reader.offset() >= from && reader.offset() < below) {
                     LogRecord record = reader.record();
                     records.add(record);
                     heapBytes += record.heapBytes();

@@ -1,8 +1,7 @@
 package akkord.protocol.services.consume;
 
-import akkord.protocol.grpc.v1.Earliest;
-import akkord.protocol.grpc.v1.Latest;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.services.client.TopicCalls;
 import java.time.Duration;
 
 /** Where a share group begins in a partition that it has never read, if its members do not say. */
@@ -24,8 +23,6 @@ public interface GroupStarts {
             return start.setTimestampMs(Math.max(0, nowMillis - back.toMillis()))
                     .build();
         }
-        return reset.equals("earliest")
-                ? start.setEarliest(Earliest.getDefaultInstance()).build()
-                : start.setLatest(Latest.getDefaultInstance()).build();
+        return reset.equals("earliest") ? TopicCalls.EARLIEST : TopicCalls.LATEST;
     }
 }

@@ -3,6 +3,7 @@ package akkord.protocol.services.query;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.search.Conditions;
+import akkord.protocol.services.common.RecordProtos;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -13,9 +14,7 @@ final class QueryConditions {
     private QueryConditions() {}
 
     static Conditions of(QueryRequest request) {
-        List<RecordHeader> headers = request.getHeadersList().stream()
-                .map(header -> new RecordHeader(header.getNameBytes(), header.hasValue() ? header.getValue() : null))
-                .toList();
+        List<RecordHeader> headers = RecordProtos.headers(request.getHeadersList());
         Set<Conditions.Option> options = EnumSet.noneOf(Conditions.Option.class);
         if (request.getIgnoreCase()) options.add(Conditions.Option.IGNORE_CASE);
         if (request.getUncommitted()) options.add(Conditions.Option.INCLUDE_ABORTED);

@@ -55,6 +55,18 @@ class RecordPageTest {
     }
 
     @Test
+    void aRecordWithAWrongOffsetDoesNotHideTheRecordsBehindIt() {
+        ByteBuffer batch = batch(3, List.of());
+        // The first record's offset delta follows its length, attributes and time.
+        batch.put(RecordBatch.HEADER_BYTES + 3, (byte) 100);
+        RecordBatch.setProducer(batch, 0, -1, (short) -1, -1);
+
+        assertThat(RecordPage.of(response(ByteString.copyFrom(batch), 3), 0).records())
+                .map(LogRecord::offset)
+                .containsExactly(1L, 2L);
+    }
+
+    @Test
     void aHeaderNameThatIsNoTextReadsAsOverGrpc() {
         List<RecordHeader> headers = List.of(new RecordHeader(ByteString.fromHex("61ff"), null));
 

@@ -125,7 +125,7 @@ final class ShareFeed {
 
     /** A message that the queue refuses is found and left out. After any other failure the next sweep retries. */
     private boolean mayContinueAfter(CallFailure failure) {
-        if (isDeclared && (failure.isTooLarge() || failure.code() == Status.Code.INVALID_ARGUMENT)) {
+        if (isDeclared && failure.refusesRecord()) {
             if (isOneByOne) {
                 batch.remove(0);
                 LOG.warn(

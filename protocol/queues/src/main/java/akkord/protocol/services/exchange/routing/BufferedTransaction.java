@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Holds a transaction in memory, until its commit. Any thread. */
 final class BufferedTransaction implements Transaction {
 
-    /** The objects of a message, and of each of its headers. */
-    private static final long ELEMENT_BYTES = 200;
+    private static final long ROUTING_KEY_BYTES = 200;
 
     /** A commit publishes this much at a time, since the queues count each copy in the memory budget again. */
     private static final long WINDOW_BYTES = 1 << 20;
@@ -51,8 +50,7 @@ final class BufferedTransaction implements Transaction {
             Predicate<Endpoint> skips) {
 
         long heapBytes() {
-            return message.sizeInBytes()
-                    + ELEMENT_BYTES * (1 + message.headers().size() + moreKeys.size());
+            return message.record().heapBytes() + ROUTING_KEY_BYTES * moreKeys.size();
         }
     }
 

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class CopyPacer {
 
-    /** The objects of a copy, and of each of its headers. */
-    private static final long ELEMENT_BYTES = 200;
-
     /** Writes a message to one destination. */
     interface Copy {
         CompletableFuture<Routed> start();
@@ -38,9 +35,7 @@ final class CopyPacer {
         List<Copy> copies;
 
         Message(QueueMessage message, Supplier<List<Copy>> route) {
-            copyBytes = 2
-                    * (message.sizeInBytes()
-                            + ELEMENT_BYTES * (1 + message.headers().size()));
+            copyBytes = 2 * message.record().heapBytes();
             this.route = route;
         }
     }

@@ -12,7 +12,6 @@ import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.time.Stages;
-import akkord.protocol.time.SteadyTime;
 import io.grpc.Status;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -78,15 +77,11 @@ final class KeeperCalls {
     }
 
     <T> CompletionStage<T> retrying(Supplier<CompletionStage<T>> attempt) {
-        return retrying(
-                attempt, SteadyTime.millis() + context.settings().callTimeout().toMillis());
-    }
-
-    private <T> CompletionStage<T> retrying(Supplier<CompletionStage<T>> attempt, long deadlineMillis) {
-        return attempt.get().exceptionallyCompose(failure -> {
-            if (!isTransient(failure) || SteadyTime.millis() >= deadlineMillis) return failedFuture(failure);
-            return context.after(context.settings().retryPause())
-                    .thenCompose(paused -> retrying(attempt, deadlineMillis));
-        });
+        return Stages.retry(
+                attempt,
+                (result, failure) -> failure != null && isTransient(failure),
+                context.settings().retryPause(),
+                context.settings().callTimeout(),
+                context.executor());
     }
 }
