@@ -2,13 +2,18 @@ package akkord.protocol.services.client;
 
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.metadata.TopicImage;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToIntFunction;
 
 /**
  * The node's own writes to topics that exist. They wait for all in-sync replicas, and are stored once across leader changes. Checks
  * schemas, but no rights. Any thread.
  */
 public interface OwnWrites extends Appender.Store {
+
+    /** Returns the topic's routing rule, for a caller that must know a record's partition before it writes. */
+    ToIntFunction<LogRecord> router(TopicImage topic);
 
     CompletionStage<Long> newProducerId();
 

@@ -7,8 +7,6 @@ import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.Clients;
 import akkord.protocol.services.client.OwnWrites;
-import akkord.protocol.services.client.Routing;
-import akkord.protocol.services.produce.Routers;
 import java.util.List;
 
 /**
@@ -40,12 +38,6 @@ public final class OwnServices extends NodeServices {
     /** Returns the write path without any check of rights. */
     public OwnWrites ownWrites() {
         return ownWrites;
-    }
-
-    /** Each result has its own turn for rules that go round robin. */
-    public Routing routing() {
-        Routers routers = new Routers(partition -> false);
-        return (topic, record) -> routers.of(topic).applyAsInt(record);
     }
 
     public DurableSettings durableSettings() {

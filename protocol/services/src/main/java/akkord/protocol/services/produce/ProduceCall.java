@@ -207,6 +207,7 @@ public final class ProduceCall implements OwnWrites {
         return FeatureLevel.allKnow(metadata.image().nodes().values(), Feature.TRANSACTIONS);
     }
 
+    @Override
     public ToIntFunction<LogRecord> router(TopicImage topic) {
         return routers.of(topic);
     }

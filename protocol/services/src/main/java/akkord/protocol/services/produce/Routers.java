@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /** Gives each produce request the function that chooses its records' partitions. Thread-safe; the functions are not. */
-public final class Routers {
+final class Routers {
 
     /** The cache is cleared at this size, which it reaches only after many rules were replaced. */
     private static final int RULES_MAX = 2_000;
@@ -24,11 +24,11 @@ public final class Routers {
     private final KeylessTurns turns = new KeylessTurns();
     private final Map<RoutingSettings, RuleRouter> rules = new ConcurrentHashMap<>();
 
-    public Routers(Predicate<TopicPartition> isLedHere) {
+    Routers(Predicate<TopicPartition> isLedHere) {
         this.isLedHere = isLedHere;
     }
 
-    public ToIntFunction<LogRecord> of(TopicImage topic) {
+    ToIntFunction<LogRecord> of(TopicImage topic) {
         RoutingSettings settings = RoutingSettings.of(topic.config());
         int partitions = topic.partitions().size();
         if (settings.equals(RoutingSettings.DEFAULT)) return byKey(partitions, nextKeyless(topic));

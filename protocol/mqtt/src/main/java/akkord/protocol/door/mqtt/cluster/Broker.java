@@ -172,7 +172,6 @@ public final class Broker {
                 state,
                 retained,
                 new WillRights(state, services.security().authorizer()),
-                services.routing(),
                 known,
                 settings.orderedTopicsMax() > 0);
 

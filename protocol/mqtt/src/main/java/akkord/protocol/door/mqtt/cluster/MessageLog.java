@@ -19,7 +19,6 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.OwnWrites;
-import akkord.protocol.services.client.Routing;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.nio.charset.StandardCharsets;
@@ -45,8 +44,6 @@ public final class MessageLog {
     private final WillRights wills;
     private final KnownOffsets known;
     private final boolean ordersPartitions;
-    /** Every message has a key, so the location of leaders plays no part. */
-    private final Routing routing;
 
     MessageLog(
             Writers writers,
@@ -56,12 +53,10 @@ public final class MessageLog {
             StateStore state,
             RetainedStore retained,
             WillRights wills,
-            Routing routing,
             KnownOffsets known,
             boolean ordersPartitions) {
         this.known = known;
         this.ordersPartitions = ordersPartitions;
-        this.routing = routing;
         this.writers = writers;
         this.sequenced = sequenced;
         this.metadata = metadata;
@@ -80,7 +75,7 @@ public final class MessageLog {
         TopicImage image = metadata.image().topics().get(topic);
         if (image == null || image.partitions().size() == 1) return new TopicPartition(topic, 0);
         if (RoutingSettings.areSet(image.config()))
-            return new TopicPartition(topic, routing.partitionOf(image, MessageRecords.record(message)));
+            return new TopicPartition(topic, sequenced.router(image).applyAsInt(MessageRecords.record(message)));
         String key = message.retain() && retained.followsLog() ? message.topic() : message.publisher();
         return new TopicPartition(topic, hashed(key, image));
     }

@@ -18,7 +18,9 @@ import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueMessage;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Lists;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,16 +72,8 @@ final class MessageReader {
 
         @Nullable
         LogRecord find(long offset) {
-            int low = 0;
-            int high = records.size() - 1;
-            while (low <= high) {
-                int middle = (low + high) >>> 1;
-                long found = records.get(middle).offset();
-                if (found == offset) return records.get(middle);
-                if (found < offset) low = middle + 1;
-                else high = middle - 1;
-            }
-            return null;
+            int index = Collections.binarySearch(Lists.transform(records, LogRecord::offset), offset);
+            return index < 0 ? null : records.get(index);
         }
     }
 

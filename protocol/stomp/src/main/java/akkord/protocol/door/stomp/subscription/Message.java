@@ -1,28 +1,17 @@
 package akkord.protocol.door.stomp.subscription;
 
 import akkord.protocol.codec.LogRecord;
-import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.door.stomp.destination.Destination;
 import akkord.protocol.door.stomp.destination.HeaderMapping;
 import com.google.protobuf.ByteString;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The contents of a MESSAGE frame.
  *
- * @param key null if the message has none, or its destination shows it
+ * @param record without its key if the destination shows that
  * @param failures the number of earlier deliveries that were not acknowledged, as far as they were counted
  */
-record Message(
-        String destination,
-        Position position,
-        long timestampMillis,
-        boolean redelivered,
-        int failures,
-        @Nullable ByteString key,
-        List<RecordHeader> headers,
-        ByteString body) {
+record Message(String destination, int partition, LogRecord record, boolean redelivered, int failures) {
 
     static Message of(Destination.InTopic from, int partition, LogRecord record, boolean redelivered, int failures) {
         ByteString key = record.key();
@@ -31,14 +20,14 @@ record Message(
             destination += key.toStringUtf8();
             key = null;
         }
-        return new Message(
-                destination,
-                new Position(partition, record.offset()),
-                record.timestampMillis(),
-                redelivered,
-                failures,
-                key,
-                record.headers(),
-                record.valueOrEmpty());
+        return new Message(destination, partition, record.with(key, record.value()), redelivered, failures);
+    }
+
+    Position position() {
+        return new Position(partition, record.offset());
+    }
+
+    ByteString body() {
+        return record.valueOrEmpty();
     }
 }

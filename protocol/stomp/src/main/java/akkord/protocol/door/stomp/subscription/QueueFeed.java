@@ -2,6 +2,7 @@ package akkord.protocol.door.stomp.subscription;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.net.PacedWrites;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.exchange.Transaction;
@@ -86,15 +87,8 @@ final class QueueFeed implements Feed {
         if (next.message().body().size() > PacedWrites.PIECE_BYTES && paced != null)
             writing = new LargeBody(buffer, next.id());
         else buffer.remove();
-        return new Message(
-                destination.apply(next.message().key()),
-                new Position(0, next.id()),
-                next.timestampMillis(),
-                next.redelivered(),
-                next.failures(),
-                next.message().key(),
-                next.message().headers(),
-                next.message().body());
+        LogRecord record = next.message().record().at(next.id(), next.timestampMillis());
+        return new Message(destination.apply(record.key()), 0, record, next.redelivered(), next.failures());
     }
 
     @Override
