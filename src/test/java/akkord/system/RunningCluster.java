@@ -13,6 +13,7 @@ import akkord.sharding.client.ServerRefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -92,21 +93,23 @@ final class RunningCluster implements AutoCloseable {
 
     /** Node N serves STOMP on {@code firstPort} + N - 1, and AMQP on that port + {@code count}. */
     static RunningCluster withStomp(Path folder, int count, int firstPort, String... options) {
-        RunningCluster cluster = new RunningCluster(folder);
-        for (int index = 0; index < count; index++)
-            cluster.add(Stream.concat(
-                            Stream.of(options),
-                            Stream.of(
-                                    "--stomp-port=" + (firstPort + index),
-                                    "--amqp-port=" + (firstPort + count + index)))
-                    .toArray(String[]::new));
-        return cluster.startAll();
+        return withPorts(List.of("--stomp-port", "--amqp-port"), folder, count, firstPort, options);
     }
 
     /** Each node gets the flag with a port of its own, counted from {@code firstPort}. */
     static RunningCluster withPorts(String flag, Path folder, int count, int firstPort) {
+        return withPorts(List.of(flag), folder, count, firstPort);
+    }
+
+    /** Each flag takes {@code count} ports in a row, one for each node. Those of the first flag begin at {@code firstPort}. */
+    static RunningCluster withPorts(List<String> flags, Path folder, int count, int firstPort, String... options) {
         RunningCluster cluster = new RunningCluster(folder);
-        for (int index = 0; index < count; index++) cluster.add(flag + "=" + (firstPort + index));
+        for (int node = 0; node < count; node++) {
+            List<String> all = new ArrayList<>(List.of(options));
+            for (int flag = 0; flag < flags.size(); flag++)
+                all.add(flags.get(flag) + "=" + (firstPort + flag * count + node));
+            cluster.add(all.toArray(String[]::new));
+        }
         return cluster.startAll();
     }
 
