@@ -80,13 +80,23 @@
     <nullaway.version>0.14.3</nullaway.version>
     <spotless.version>2.46.1</spotless.version>
     <palantir.version>2.80.0</palantir.version>
+    <static.checks>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:Finally:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR</static.checks>
     <test.heap>1g</test.heap>
     <!-- the optimising compiler would take more of the few cores than it gives back in a minute or two.
          Without it the code cache defaults to 48 MB, which the nodes inside the tests' JVM fill. -->
     <test.jvm.more>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.more>
     <!-- tags of JUnit: those that run, or all, but for those left out -->
     <test.tags/>
-    <test.tags.out>faults</test.tags.out>
+    <test.tags.out>faults,slow</test.tags.out>
+    <!-- Plain `mvn verify` is the short run: it makes no packages, and of the system tests it runs only those with this tag. -->
+    <test.quick>true</test.quick>
+    <test.system.tags>quick</test.system.tags>
+    <!-- It also runs only about a tenth of the larger simulators' histories. -->
+    <test.seeds>
+      -Dakkord.simulation.seeds=130 -Dakkord.groups.seeds=100 -Dakkord.consumers.seeds=12 -Dakkord.mixed.seeds=12
+      -Dakkord.shares.seeds=30 -Dakkord.streams.seeds=25 -Dakkord.share-partitions.seeds=10 -Dakkord.schemas.seeds=10
+      -Dakkord.producer.seeds=500 -Dakkord.tiers.seeds=150 -Dakkord.mqtt.seeds=30 -Dakkord.mirror.seeds=50
+    </test.seeds>
   </properties>
 
   <dependencyManagement>
@@ -229,7 +239,7 @@
               <!-- strings put together by plain code: what indy makes instead is made anew at every start -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:Finally:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR</arg>
+              <arg>${static.checks}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -255,7 +265,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>-Xmx${test.heap} -Djava.awt.headless=true ${test.jvm.args} ${test.jvm.more}</argLine>
+            <argLine>-Xmx${test.heap} -Djava.awt.headless=true ${test.jvm.args} ${test.jvm.more} ${test.seeds}</argLine>
             <groups>${test.tags}</groups>
             <excludedGroups>${test.tags.out}</excludedGroups>
             <systemPropertyVariables><akkord.tests.left-out>${test.tags.out}</akkord.tests.left-out></systemPropertyVariables>
@@ -284,15 +294,9 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>${spotless.version}</version>
-        <inherited>false</inherited>
         <configuration>
           <java>
-            <includes>
-              <include>*/src/*/java/**/*.java</include>
-              <include>*/*/src/*/java/**/*.java</include>
-              <include>protocol/sql/*/src/*/java/**/*.java</include>
-              <include>src/test/java/**/*.java</include>
-            </includes>
+            <includes><include>src/*/java/**/*.java</include><include>java/**/*.java</include></includes>
             <!-- also removes unused imports -->
             <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
           </java>
@@ -354,24 +358,62 @@
       <activation><jdk>[17,24)</jdk></activation>
       <properties><test.jvm.args/></properties>
     </profile>
+    <!-- the build that bin/akkord starts on first use: the program alone, without the checks that only contributors need -->
+    <profile>
+      <id>unchecked</id>
+      <properties>
+        <static.checks>-proc:none</static.checks>
+        <spotless.check.skip>true</spotless.check.skip>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <!-- `mvn package -DskipTests` makes the packages -->
+    <profile>
+      <id>packages</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties><test.quick>false</test.quick></properties>
+    </profile>
+    <!-- every test that needs only the JDK -->
+    <profile>
+      <id>system</id>
+      <properties>
+        <test.tags.out>faults</test.tags.out>
+        <test.system.tags/>
+        <test.seeds/>
+        <test.quick>false</test.quick>
+      </properties>
+    </profile>
     <!-- only the tests that take long, or need root or other programs than the JDK -->
     <profile>
       <id>faults</id>
       <properties>
         <test.tags>faults</test.tags>
         <test.tags.out/>
+        <test.system.tags>faults</test.system.tags>
+        <test.seeds/>
+        <test.quick>false</test.quick>
       </properties>
     </profile>
-    <!-- the ordinary tests and then those of `faults`, with one build; the rest of it is in src/test/pom.xml -->
+    <!-- the tests of `system` and then those of `faults`, with one build; the rest of it is in src/test/pom.xml -->
     <profile>
       <id>all</id>
-      <properties><test.tags.out/></properties>
+      <properties>
+        <test.tags.out/>
+        <test.system.tags/>
+        <test.seeds/>
+        <test.quick>false</test.quick>
+      </properties>
     </profile>
     <!-- a test that is named runs wherever it belongs -->
     <profile>
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
-      <properties><test.tags.out/></properties>
+      <properties>
+        <test.tags.out/>
+        <test.system.tags/>
+        <test.seeds/>
+        <test.quick>false</test.quick>
+      </properties>
     </profile>
     <!-- the tests with faults that last: half an hour with five nodes, or -Dakkord.faults.seconds=N; simulators with more histories -->
     <profile>
@@ -380,6 +422,9 @@
         <test>FiveNodesTest,CutLinkTest,FaultsInTurnTest#aLeaderThatWakesUpAfterALongSleepHasNothingMoreToSay,*SimulationTest,*MutationTest,BitRotTest,MovedReplicasTest,ReplicatedTransactionsTest,LikePostgresTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <test.tags.out/>
+        <test.system.tags/>
+        <test.seeds/>
+        <test.quick>false</test.quick>
         <test.heap>3g</test.heap>
         <test.jvm.more/>
       </properties>

@@ -17,14 +17,26 @@ is_built() {
   [ -f "${program[0]:-}" ] && [ -d "$target/lib" ]
 }
 
+# Turns Maven's output into one line for each module, and its errors.
+show_progress() {
+  local line module='^\[INFO\] Building Akkord (.*) [0-9][^ ]* +(\[[0-9]+/[0-9]+\])'
+  while IFS= read -r line; do
+    if [[ "$line" =~ $module ]]; then echo "akkord: ${BASH_REMATCH[2]} ${BASH_REMATCH[1]}"; fi
+    case "$line" in
+      *'(archive-of-classes)'*) echo "akkord: making the archive of classes, which shortens every start" ;;
+      '[ERROR]'* | akkord:*) echo "$line" ;;
+    esac
+  done
+}
+
 build() {
   [ -f "$home/pom.xml" ] || fail "there is no program in $target, and no pom.xml to build it from"
   command -v mvn >/dev/null 2>&1 ||
     fail "must be built once, and there is no mvn: install Maven 3.8 or newer, or build with 'mvn package' elsewhere"
   [ -x "$jdk/bin/javac" ] || [ -n "${JAVA_HOME:-}" ] ||
     fail "must be built once, and $java has no compiler: install a JDK (17 or newer), not only a runtime"
-  echo "akkord: building on first use (a few minutes at most) ..." >&2
-  (cd "$home" && mvn -q -B -ntp package -DskipTests -pl sharding -am) >&2 ||
+  echo "akkord: building on first use (about two minutes, and the downloads) ..." >&2
+  (cd "$home" && mvn -B -ntp package -Punchecked -pl sharding -am) 2>&1 </dev/null | show_progress >&2 ||
     fail "the build failed; 'cd $home && mvn package -DskipTests' shows why"
   is_built || fail "the build left no program in $target"
 }

@@ -27,6 +27,7 @@
             <phase>prepare-package</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
+              <skip>${test.quick}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version><classifier>linux_amd64</classifier>
@@ -50,6 +51,7 @@
             <phase>package</phase>
             <goals><goal>single</goal></goals>
             <configuration>
+              <skipAssembly>${test.quick}</skipAssembly>
               <descriptors><descriptor>assembly.xml</descriptor></descriptors>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
@@ -67,6 +69,7 @@
             <phase>prepare-package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
+              <skip>${test.quick}</skip>
               <target><gzip src="${project.basedir}/debian/changelog" destfile="${project.build.directory}/changelog.gz"/></target>
             </configuration>
           </execution>
@@ -82,6 +85,7 @@
             <phase>package</phase>
             <goals><goal>jdeb</goal></goals>
             <configuration>
+              <skip>${test.quick}</skip>
               <skipPOMs>false</skipPOMs>
               <attach>false</attach>
               <deb>${project.build.directory}/akkord_${project.version}_all.deb</deb>

@@ -6,7 +6,8 @@
   <name>Akkord system tests: the cluster as a whole</name>
 
   <properties>
-    <skipTests>false</skipTests>
+    <test.tags>${test.system.tags}</test.tags>
+    <clients.skip>${test.quick}</clients.skip>
     <clients>${project.build.directory}/clients</clients>
   </properties>
 
@@ -43,7 +44,7 @@
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${clients.skip}</skip>
               <artifactItems>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>0.11.0.3</version><outputDirectory>${clients}/0.11.0.3</outputDirectory></artifactItem>
                 <artifactItem><groupId>net.jpountz.lz4</groupId><artifactId>lz4</artifactId><version>1.3.0</version><outputDirectory>${clients}/0.11.0.3</outputDirectory></artifactItem>
@@ -83,7 +84,7 @@
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${clients.skip}</skip>
               <outputDirectory>${clients}/kafka-streams</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>4.4.0</version></artifactItem>
@@ -100,7 +101,7 @@
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${clients.skip}</skip>
               <outputDirectory>${clients}/kafka-tools</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>4.3.1</version></artifactItem>
@@ -145,7 +146,7 @@
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${clients.skip}</skip>
               <outputDirectory>${clients}/kafka-broker</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>2.2.0</version></artifactItem>
@@ -164,6 +165,11 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>packages</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties><clients.skip>true</clients.skip></properties>
+    </profile>
     <!-- in two runs, so that each test has the same neighbours as without this profile -->
     <profile>
       <id>all</id>

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What no compiler checks and every reader feels. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("quick")
 class TidyTest {
 
     private static final Pattern TYPE_NAME_TO_AVOID =

@@ -80,7 +80,8 @@ public final class ClientProcess implements AutoCloseable {
             return String.join(":", files.map(Path::toString).sorted().toList());
         } catch (IOException missing) {
             throw new AssertionError(
-                    "the build puts jars into " + folder + " before it tests: run the tests with mvn verify", missing);
+                    "the build puts jars into " + folder + " before it tests: run the tests with mvn verify -Psystem",
+                    missing);
         }
     }
 

@@ -22,7 +22,7 @@ public final class Debian {
     /** Those programs or files are there, and otherwise that package is installed. @param proofs absolute paths */
     public static void needs(String packageName, String... proofs) {
         if (System.getProperty("akkord.tests.left-out", "").contains("faults"))
-            throw new AssertionError("Plain `mvn verify` needs only a JDK and Maven. This test needs " + packageName
+            throw new AssertionError("`mvn verify -Psystem` needs only a JDK and Maven. This test needs " + packageName
                     + ", so give it @Tag(\"faults\").");
         if (PROVED.contains(List.of(proofs))) return;
         provide(packageName, proofs);

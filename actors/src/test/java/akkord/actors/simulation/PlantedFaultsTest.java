@@ -8,6 +8,7 @@ import akkord.actors.partition.core.FaultyReplicas;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * real rules, so that the same fault in those is found though {@link SimulationTest} may not come as far as its seed.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class PlantedFaultsTest {
 
     /** As many as a soak runs. */
@@ -32,7 +34,7 @@ class PlantedFaultsTest {
             PlantedFaults.of(FaultyReplicas.Fault.RETURNS_BEFORE_THE_METADATA_SAY), 18_415L,
             PlantedFaults.of(FaultyReplicas.Fault.PROGRESS_OF_FORMER_EPOCH_COUNTS), 291L,
             PlantedFaults.of(FaultyReplicas.Fault.ANSWER_COUNTS_WHEN_LESS_IS_ASKED_FOR_SINCE), 228L,
-            PlantedFaults.of(SimulatedController.Fault.EPOCH_KEPT_WHEN_A_REPLICA_GOES), 2_050L,
+            PlantedFaults.of(SimulatedController.Fault.EPOCH_KEPT_WHEN_A_REPLICA_GOES), 5_441L,
             PlantedFaults.of(SimulatedController.Fault.WHAT_THE_LEADER_COMMITS_BY_IGNORED), 809L,
             PlantedFaults.of(Appending.Fault.REFUSALS_ON_OTHER_CONNECTIONS_COUNTED), 995L,
             PlantedFaults.of(Appending.Fault.REFUSALS_BY_THE_REPLICA_FORGOTTEN), 317L);

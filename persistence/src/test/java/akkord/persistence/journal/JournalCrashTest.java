@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process with persistent actors, killed at random moments, again and again on the same folder. */
 @Timeout(600)
+@Tag("slow")
 class JournalCrashTest {
 
     private static final int ACTORS = 20;

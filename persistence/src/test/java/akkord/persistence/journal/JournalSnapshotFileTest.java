@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of the whole state: when they are written, what of the log they let go, what stands in for a damaged one. */
 @Timeout(120)
+@Tag("slow")
 class JournalSnapshotFileTest {
 
     private static final String BY_ENTRIES = "akkord.journal { snapshot-entries = 50, segment-bytes = 4 KiB }";

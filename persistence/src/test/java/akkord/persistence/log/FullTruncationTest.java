@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A whole log is thrown away, and the node ends in the middle. The folder is kept as it stands at each force; between
  * two of them whatever had changed may or may not be there, file by file.
  */
+@Tag("slow")
 class FullTruncationTest {
 
     private static final long SEED = Long.getLong("seed", new Random().nextLong());

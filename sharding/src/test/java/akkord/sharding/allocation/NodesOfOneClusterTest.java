@@ -32,12 +32,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Several members in this JVM, with the node's own settings of Akka, and real sockets between them. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class NodesOfOneClusterTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

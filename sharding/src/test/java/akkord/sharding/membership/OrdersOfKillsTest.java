@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes die and return in every order: those who are there become one cluster again, soon, and never two. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class OrdersOfKillsTest {
 
     private static final long[] GAPS_MILLIS = {0, 1_500, 5_000, 12_000};

@@ -43,12 +43,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Whole nodes, one after the other, in this JVM: what they leave behind. */
 @Isolated("waits until no thread of any node is left in this JVM")
+@Tag("slow")
 class NodeLifeTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

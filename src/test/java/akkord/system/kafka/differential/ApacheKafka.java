@@ -72,7 +72,7 @@ final class ApacheKafka implements AutoCloseable {
         try (Stream<Path> files = Files.list(Akkord.home().resolve("src/test/target/clients/" + folder))) {
             return String.join(":", files.map(Path::toString).sorted().toList());
         } catch (IOException missing) {
-            throw new AssertionError("the build fetches Apache Kafka before it tests: use mvn verify", missing);
+            throw new AssertionError("the build fetches Apache Kafka before it tests: use mvn verify -Pall", missing);
         }
     }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GroupSimulationTest {
 
     private static final int SEEDS = Integer.getInteger("akkord.groups.seeds", 1_000);
+    private static final int SEEDS_FOR_A_FAULT = 1_000;
     private static final long ONE = Long.getLong("akkord.groups.seed", -1);
 
     @Test
@@ -42,7 +43,7 @@ class GroupSimulationTest {
     @ParameterizedTest
     @EnumSource(value = Fault.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aGroupThatIsWrongAboutTransactionsIsFoundOut(Fault fault) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < SEEDS_FOR_A_FAULT; seed++) {
             try {
                 new SimulatedGroup(seed, seed % 2 == 0, fault).run();
             } catch (AssertionError found) {
@@ -51,6 +52,6 @@ class GroupSimulationTest {
                 return;
             }
         }
-        throw new AssertionError(fault + " is not found by " + SEEDS + " histories");
+        throw new AssertionError(fault + " is not found by " + SEEDS_FOR_A_FAULT + " histories");
     }
 }

@@ -15,9 +15,11 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBrok
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kafka connections that share a budget of 1 MiB. The test is their clock. */
+@Tag("slow")
 class ConnectionMemoryTest {
 
     private static final int BUDGET_BYTES = 1 << 20;
