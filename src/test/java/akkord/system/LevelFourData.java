@@ -78,7 +78,16 @@ final class LevelFourData {
 
     /** Checks all that was written, and uses each part once more. It takes the messages, so it can be called only once. */
     void checkAndContinue() throws Exception {
-        checkQueues();
+        checkAndContinue(true);
+    }
+
+    /** As {@link #checkAndContinue}, in another cluster, which does not know which messages were delivered before. */
+    void checkRestoredAndContinue() throws Exception {
+        checkAndContinue(false);
+    }
+
+    private void checkAndContinue(boolean knowsDeliveries) throws Exception {
+        checkQueues(knowsDeliveries);
         checkMqtt();
         assertThat(run("schema", "get", "orders" + suffix, "1"))
                 .contains("amount")
@@ -129,7 +138,7 @@ final class LevelFourData {
                 Map.of("x-dead-letter-exchange", "rejected" + suffix, "x-max-priority", 5));
     }
 
-    private void checkQueues() throws Exception {
+    private void checkQueues(boolean knowsDeliveries) throws Exception {
         for (String host : List.of("/", "shop" + suffix))
             try (Connection connection = connect(host)) {
                 Channel channel = connection.createChannel();
@@ -140,7 +149,7 @@ final class LevelFourData {
                 awaitReady(channel, "billing", 3);
                 GetResponse returned = take(channel, "billing");
                 assertThat(Rabbit.text(returned.getBody())).isEqualTo("returned");
-                assertThat(returned.getEnvelope().isRedeliver()).isTrue();
+                assertThat(returned.getEnvelope().isRedeliver()).isEqualTo(knowsDeliveries);
                 assertThat(returned.getProps().getContentType()).isEqualTo("text/plain");
                 assertThat(returned.getProps().getHeaders()).containsEntry("tries", 3);
                 assertThat(Rabbit.drain(channel, "billing" + suffix)).containsExactly("untouched", "later");

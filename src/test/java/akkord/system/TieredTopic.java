@@ -36,6 +36,7 @@ record TieredTopic(String servers, Admin admin, String name) {
                 "-Dakkord.store.delete-delay=300ms",
                 "-Dakkord.store.claim-interval=1s",
                 "-Dakkord.store.lag-warning=1s",
+                "-Dakkord.store.snapshot-interval=0",
                 "-Dakkord.store.chunk-size=256KiB",
                 "-Dakkord.store.manifest-interval=500ms");
     }

@@ -93,7 +93,12 @@ final class CopyWriter {
             long start = next;
             for (ProducerEntry open : log.producers().entries())
                 if (open.isInTransaction() && (isMirrored() || CopiedBatches.isCopied(open.producerId())))
-                    addMarker(open.producerId(), open.epoch(), false, replica.context.nowMillis());
+                    addMarker(
+                            open.producerId(),
+                            open.epoch(),
+                            TransactionNumber.NONE,
+                            false,
+                            replica.context.nowMillis());
             finish(start, abort.deadlineMillis(), abort.replyTo());
         } catch (DamagedLogException | RuntimeException | Error unexpected) {
             Replies.send(abort.replyTo(), failed(unexpected));
@@ -206,9 +211,11 @@ final class CopyWriter {
         for (int at = batches.position(); at < batches.limit(); at += RecordBatch.sizeInBytes(batches, at)) {
             fillUpTo(RecordBatch.baseOffset(batches, at));
             if (CopiedBatches.isMarker(batches, at)) {
+                long producerId = producerOfMarker(RecordBatch.producerId(batches, at));
                 addMarker(
-                        producerOfMarker(RecordBatch.producerId(batches, at)),
+                        producerId,
                         RecordBatch.producerEpoch(batches, at),
+                        sharedNumber(producerId, batches, at),
                         CopiedBatches.commits(batches, at),
                         RecordBatch.maxTimestamp(batches, at));
                 continue;
@@ -240,16 +247,27 @@ final class CopyWriter {
         return known != null && known.isInTransaction();
     }
 
+    private int sharedNumber(long producerId, ByteBuffer marker, int at) {
+        ProducerEntry known = log.producers().find(producerId);
+        return known != null && known.isInTransaction()
+                ? CopiedBatches.sharedNumber(marker, at, known.epoch())
+                : TransactionNumber.NONE;
+    }
+
     private boolean isLastUnwritten(ByteBuffer run) {
         return !unwritten.isEmpty() && unwritten.get(unwritten.size() - 1) == run;
     }
 
-    /** A marker is built anew, because this log's markers hold the offsets of their transaction and a number that only grows. */
-    private void addMarker(long producerId, short producerEpoch, boolean commits, long timestampMillis)
+    /** A marker is built anew, because this log's markers hold the offsets of their transaction and a number. */
+    private void addMarker(
+            long producerId, short producerEpoch, int sharedNumber, boolean commits, long timestampMillis)
             throws DamagedLogException {
         if (!makeRoom(next + 1)) return;
         ProducerEntry known = log.producers().find(producerId);
-        int number = TransactionNumber.next(known == null ? TransactionNumber.NONE : known.coordinatorEpoch());
+        int last = known == null ? TransactionNumber.NONE : known.coordinatorEpoch();
+        int number = TransactionNumber.next(last);
+        if (CopiedBatches.isCopied(producerId))
+            number = sharedNumber == TransactionNumber.NONE ? CopiedBatches.countedNumber(last) : sharedNumber;
         ByteBuffer marker = log.producers()
                 .marker(new TransactionMarker(producerId, producerEpoch, number, commits), timestampMillis);
         RecordBatch.setBaseOffset(marker, 0, next);

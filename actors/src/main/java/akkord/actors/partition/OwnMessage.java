@@ -118,6 +118,8 @@ sealed interface OwnMessage extends PartitionMessage.Internal {
 
         record Reopen(TieredLog log) implements Tier {}
 
+        record Roll(TieredLog log, long baseOffset) implements Tier {}
+
         /** A request to delete records may have timed out. */
         record DeletionTimeout() implements Tier {}
 

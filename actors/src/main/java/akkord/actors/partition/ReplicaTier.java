@@ -199,6 +199,11 @@ final class ReplicaTier {
         }
 
         @Override
+        public void roll(long baseOffset) {
+            self.tell(new OwnMessage.Tier.Roll(log, baseOffset));
+        }
+
+        @Override
         public void reopen() {
             if (!log.isClosed()) self.tell(new OwnMessage.Tier.Reopen(log));
         }

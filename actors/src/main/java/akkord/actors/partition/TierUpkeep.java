@@ -55,9 +55,21 @@ final class TierUpkeep {
             onCatalog(term, changed);
         else if (message instanceof OwnMessage.Tier.ContinueAt at && at.log() == term.log()) continueAt(at);
         else if (message instanceof OwnMessage.Tier.DeletionTimeout) expireDeletions(term);
+        else if (message instanceof OwnMessage.Tier.Roll roll && roll.log() == term.log()) roll(roll.baseOffset());
         else if (message instanceof OwnMessage.Tier.Reopen reopen && reopen.log() == term.log()) {
             replica.tier.endTerm();
             replica.publish();
+        }
+    }
+
+    private void roll(long baseOffset) {
+        try {
+            if (log.reader().activeFileOffset() == baseOffset && log.logEndOffset() > baseOffset) log.roll();
+        } catch (IOException trouble) {
+            LOG.atWarn()
+                    .addKeyValue("partition", replica.partition)
+                    .setCause(trouble)
+                    .log("could not close the active segment for its upload; will retry");
         }
     }
 

@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +110,11 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
 
     ProgressReports progress() {
         return progress;
+    }
+
+    /** See {@link ClaimCheck#allowsChanges}. */
+    public boolean holdsClaim() throws IOException {
+        return claim.allowsChanges();
     }
 
     ClaimCheck claim() {
@@ -350,7 +356,13 @@ public final class NodeTiers implements Tiers, Reporter, AutoCloseable {
             if (!leader.log().isClosed())
                 status.computeIfAbsent(leader.topicId(), none -> new ArrayList<>())
                         .add(leader.log().tiers());
-        return TierMetrics.report(context.metadata().image(), status, counts, reads);
+        return Stream.concat(
+                        TierMetrics.report(context.metadata().image(), status, counts, reads).stream(),
+                        TierMetrics.unsaved(led.values().stream()
+                                        .map(PartitionTiering::unsaved)
+                                        .toList())
+                                .stream())
+                .toList();
     }
 
     /** Running uploads are abandoned. Their objects are orphans, which the next leader removes. */

@@ -12,6 +12,7 @@ import akkord.persistence.tier.core.SegmentList;
 import akkord.persistence.tier.core.TierCore;
 import akkord.persistence.tier.core.TierEffect;
 import akkord.persistence.tier.core.TierEvent;
+import akkord.persistence.tier.core.UploadWait;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.DamagedLogException;
@@ -44,6 +45,9 @@ final class PartitionTiering {
     /** Up to when earlier leaders knew the store to be complete; -1 until it is read. Only the store's tasks use it. */
     private volatile long inheritedMillis = -1;
 
+    private final UploadWait uploadWait = new UploadWait();
+    private volatile Unsaved unsaved = new Unsaved(0, 0);
+    private long uploadedBelow;
     private boolean journalFails;
     private Map<String, String> topicConfig = Map.of();
     private int topicPartitions;
@@ -53,6 +57,9 @@ final class PartitionTiering {
 
     /** Since when closed segments have waited without any upload succeeding; -1 while none waits. */
     private long stalledSinceMillis = -1;
+
+    /** The offsets that are not in the store, and how long the oldest has waited. */
+    record Unsaved(long offsets, long millis) {}
 
     /** When the leader's term began, and where its log ended then. */
     record Start(long millis, long logEndOffset) {}
@@ -98,10 +105,32 @@ final class PartitionTiering {
         // A former leader's log may have been truncated while the core read it.
         if (!leader.log().isClosed()) effects.forEach(this::run);
         Catalog settled = core.settledCatalog();
+        if (settled != null) uploadedBelow = settled.endOffset();
+        boundWait(view);
         Consumer<Catalog> task = whenSettled;
         if (settled == null || task == null) return;
         whenSettled = null;
         task.accept(settled);
+    }
+
+    /** Has the active segment closed when its oldest record has waited for {@code upload-wait-max}. */
+    private void boundWait(PartitionView view) {
+        long nowMillis = context.clock().millis();
+        long from = Math.max(uploadedBelow, view.localStartOffset());
+        long active = leader.log().local().activeFileOffset();
+        uploadWait.observe(from, active, view.logEndOffset(), nowMillis);
+        unsaved = new Unsaved(Math.max(0, view.logEndOffset() - from), uploadWait.oldestMillis(nowMillis));
+        long millisMax = context.settings().uploadWaitMax().toMillis();
+        // While closed segments wait, one more would reach the store no sooner.
+        if (millisMax > 0
+                && from >= active
+                && leader.settings().tiering().uploads()
+                && uploadWait.ofSegmentMillis(active, nowMillis) >= millisMax) leader.roll(active);
+    }
+
+    /** Any thread. */
+    Unsaved unsaved() {
+        return unsaved;
     }
 
     /** See {@link Tiers.Session#discardFrom}. */

@@ -91,6 +91,27 @@ final class TierMetrics {
         return families;
     }
 
+    /** What the loss of the cluster would cost now, of the tiered partitions that this node leads. */
+    static List<Family> unsaved(List<PartitionTiering.Unsaved> partitions) {
+        return List.of(
+                Metric.named(
+                                Metric.Kind.GAUGE,
+                                "akkord_store_waiting_records",
+                                "Records of the tiered partitions led here that are not in the object store.")
+                        .is((double) partitions.stream()
+                                .mapToLong(PartitionTiering.Unsaved::offsets)
+                                .sum()),
+                Metric.named(
+                                Metric.Kind.GAUGE,
+                                "akkord_store_waiting_seconds",
+                                "How long the oldest record that is not in the object store has waited.")
+                        .is(partitions.stream()
+                                        .mapToLong(PartitionTiering.Unsaved::millis)
+                                        .max()
+                                        .orElse(0)
+                                / 1000.0));
+    }
+
     private static Family sum(
             String name,
             String help,

@@ -74,6 +74,9 @@ public interface Tiers {
         /** Closes the log and leads with a new one, because tiering was switched off and perhaps on again. Does nothing if it is closed. */
         void reopen();
 
+        /** Closes the active segment if it still begins at this offset. */
+        void roll(long baseOffset);
+
         /** If the log still ends at {@code logEndOffset}, empties it and continues at {@code offset}. May never complete. */
         CompletionStage<Void> continueAt(long logEndOffset, long offset, ProducerSnapshot producers);
     }

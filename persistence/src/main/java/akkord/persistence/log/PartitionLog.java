@@ -120,7 +120,7 @@ public final class PartitionLog {
     }
 
     /** Closes the active segment and begins a new one. */
-    void roll() throws IOException {
+    public void roll() throws IOException {
         appender.roll();
     }
 

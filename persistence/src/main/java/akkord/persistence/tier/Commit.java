@@ -17,9 +17,16 @@ record Commit(long producerId, int number, long firstOffset, long markerOffset, 
 
     static final int BYTES = 4 * Long.BYTES + Integer.BYTES;
 
-    /** Whether the number is the same in all partitions of the transaction. A mirror numbers the markers of each partition by itself. */
+    /** Whether the number is the same in all partitions of the transaction. That depends on the source for a mirrored one. */
     boolean hasSharedNumber() {
-        return number != TransactionNumber.NONE && !CopiedBatches.isCopied(producerId);
+        return isShared(number);
+    }
+
+    /** The same for another number of this producer. */
+    boolean isShared(int other) {
+        return CopiedBatches.isCopied(producerId)
+                ? CopiedBatches.isSharedNumber(other)
+                : other != TransactionNumber.NONE;
     }
 
     /** Null unless the batch is the commit marker of a transaction that has records in its partition. */

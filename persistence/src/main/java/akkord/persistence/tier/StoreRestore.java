@@ -141,7 +141,7 @@ public final class StoreRestore {
                     new StoredTopics.Extent(segments.get(0).remote().latestMillis(), bytes),
                     StoredTopics.Extent::and);
         }
-        return new StoredTopics.Survey(whole.cut(), extents);
+        return new StoredTopics.Survey(whole.cut(), extents, whole.doubtful());
     }
 
     /** The result of {@link #copy}; see {@link StoredTopics.Restored}. */

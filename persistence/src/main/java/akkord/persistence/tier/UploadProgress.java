@@ -39,7 +39,7 @@ public record UploadProgress(Map<String, Partition> partitions) {
     public record Waiting(int first, int last, boolean isOpen) {
 
         boolean mayInclude(Commit commit) {
-            if (first == TransactionNumber.NONE || !commit.hasSharedNumber()) return true;
+            if (!commit.isShared(first) || !commit.isShared(last) || !commit.hasSharedNumber()) return true;
             return !TransactionNumber.isAfter(first, commit.number())
                     && (isOpen || !TransactionNumber.isAfter(commit.number(), last));
         }

@@ -23,6 +23,9 @@ final class WholeTransactions {
     /** The markers of one transaction are written at once, so markers that are this far apart belong to two. */
     private static final long APART_MILLIS = 1_000;
 
+    /** A cut has the times of markers from here on, apart from the numbers of transactions. */
+    private static final long FIRST_TIME = 1L << Integer.SIZE;
+
     private record Doubt(long fromMillis, UploadProgress.Waiting transactions) {}
 
     private record Marker(long millis, TierKey partition) {}
@@ -55,7 +58,7 @@ final class WholeTransactions {
 
     static boolean has(Cut cut, Commit commit) {
         RangeSet<Long> whole = cut.whole().get(commit.producerId());
-        if (!commit.hasSharedNumber()) return whole != null && whole.contains(commit.markerMillis());
+        if (!commit.hasSharedNumber()) return whole != null && whole.contains(FIRST_TIME + commit.markerMillis());
         return commit.markerMillis() < cut.untilMillis() || (whole != null && whole.contains((long) commit.number()));
     }
 
@@ -90,20 +93,29 @@ final class WholeTransactions {
         return Range.closedOpen(number, number + 1);
     }
 
+    /** By producer id, the time of the last marker that stays committed, where its transaction may also have one that does not. */
+    Map<Long, Long> doubtful() {
+        Map<Long, Long> doubtful = new HashMap<>();
+        unnumbered.forEach((producerId, markers) -> {
+            if (markers.maySplit()) doubtful.put(producerId, markers.wholeBelowMillis() - 1);
+        });
+        return doubtful;
+    }
+
     /** Call it once, after all commits were added. */
     Cut cut() {
         // That transaction may have markers on both sides of the time.
         lastBefore.forEach((producerId, number) -> {
             if (whole.containsKey(producerId)) wholeOf(producerId).add(only(number));
         });
-        unnumbered.forEach(
-                (producerId, markers) -> wholeOf(producerId).add(Range.closedOpen(0L, markers.wholeBelowMillis())));
+        unnumbered.forEach((producerId, markers) ->
+                wholeOf(producerId).add(Range.closedOpen(FIRST_TIME, FIRST_TIME + markers.wholeBelowMillis())));
         whole.values().removeIf(RangeSet::isEmpty);
         return new Cut(untilMillis, whole);
     }
 
     /**
-     * A mirrored producer's markers around the time up to which the store is complete. Only their times tell which belong together,
+     * A mirrored producer's markers without shared numbers, around the time up to which the store is complete. Only their times tell which belong together,
      * so the cut goes through the widest pause between them.
      */
     private final class UnnumberedMarkers {
@@ -113,7 +125,15 @@ final class WholeTransactions {
 
         private long firstUncoveredMillis = Long.MAX_VALUE;
 
+        private final Set<TierKey> marked = new HashSet<>();
+
+        /** A covered marker's transaction is whole in the store, so only aborting another marker of it can split it. */
+        boolean maySplit() {
+            return firstUncoveredMillis != Long.MAX_VALUE && marked.size() > 1 && wholeBelowMillis() > 0;
+        }
+
         void add(Marker marker, boolean isCovered) {
+            marked.add(marker.partition());
             if (!isCovered) firstUncoveredMillis = Math.min(firstUncoveredMillis, marker.millis());
             // A marker is added again for each segment that its transaction spans.
             else if (!covered.contains(marker)) covered.add(marker);
@@ -121,6 +141,7 @@ final class WholeTransactions {
         }
 
         long wholeBelowMillis() {
+            if (marked.size() == 1 && firstUncoveredMillis != Long.MAX_VALUE) return Math.max(0, firstUncoveredMillis);
             List<Marker> latestFirst = covered.stream()
                     .sorted(Comparator.comparingLong(Marker::millis).reversed())
                     .toList();

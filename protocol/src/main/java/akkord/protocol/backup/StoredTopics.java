@@ -45,8 +45,11 @@ public interface StoredTopics {
             Map<String, String> inherited,
             long completeUntilMillis) {}
 
-    /** @param extents by folder, of the topics that have records */
-    record Survey(Cut cut, Map<String, Extent> extents) {}
+    /**
+     * @param extents by folder, of the topics that have records
+     * @param doubtful the mirrored producers whose last restored transaction may be incomplete, with the time of its last marker
+     */
+    record Survey(Cut cut, Map<String, Extent> extents, Map<Long, Long> doubtful) {}
 
     /**
      * The limits of retention below which a topic loses records.
@@ -64,8 +67,8 @@ public interface StoredTopics {
     /**
      * The committed transactions that the store has whole, and that are restored as committed.
      *
-     * @param untilMillis those with a marker before this time are, unless they were mirrored
-     * @param whole by producer id, the numbers of the others. For a mirrored producer, the times of their markers
+     * @param untilMillis those with a marker before this time are, if their markers have numbers
+     * @param whole by producer id, the numbers of the others. For mirrored markers without numbers, their times plus 2^32
      */
     record Cut(long untilMillis, Map<Long, RangeSet<Long>> whole) {}
 

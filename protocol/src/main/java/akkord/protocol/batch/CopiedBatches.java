@@ -18,6 +18,9 @@ public final class CopiedBatches {
     /** The longest gap that is filled. */
     public static final long GAP_OFFSETS_MAX = 1L << 40;
 
+    /** Set in the number of a copied marker if all markers of its transaction have that number. Other markers are only counted. */
+    private static final int SHARED_NUMBER = 1 << 29;
+
     private CopiedBatches() {}
 
     public static boolean isCopied(long producerId) {
@@ -114,5 +117,31 @@ public final class CopiedBatches {
                 .putInt(0);
         RecordBatch.setMaxTimestamp(batch.flip(), 0, RecordBatch.NO_TIMESTAMP);
         return batch;
+    }
+
+    /** Whether the number of a copied producer's marker is the same in all partitions of its transaction. */
+    public static boolean isSharedNumber(int number) {
+        return number >= 0 && (number & SHARED_NUMBER) != 0;
+    }
+
+    /** The number of a copied marker whose transaction cannot be identified, after the producer's last number in the partition. */
+    public static int countedNumber(int last) {
+        return (last + 1) & (SHARED_NUMBER - 1);
+    }
+
+    /**
+     * Returns the number by which the source's marker identifies its transaction, or -1. Akkord's markers have one. With Kafka's second
+     * version of transactions (KIP-890) the epoch is one, because each marker raises it. Kafka's older markers have none.
+     *
+     * @param recordsEpoch the producer epoch of the transaction's records
+     */
+    public static int sharedNumber(ByteBuffer marker, int at, short recordsEpoch) {
+        if (MarkerBatch.is(marker, at) && MarkerBatch.firstOffset(marker, at) != MarkerBatch.NONE) {
+            int number = MarkerBatch.number(marker, at);
+            boolean identifies = isCopied(RecordBatch.producerId(marker, at)) ? isSharedNumber(number) : number >= 0;
+            return identifies ? number | SHARED_NUMBER : -1;
+        }
+        short epoch = RecordBatch.producerEpoch(marker, at);
+        return epoch > recordsEpoch ? epoch | SHARED_NUMBER : -1;
     }
 }

@@ -16,9 +16,11 @@ final class NodeModules {
     final QueueServices queues;
     final MirrorServices mirrors;
     final SqlServices sql;
+    final DoorContext context;
     private final OwnServices forDoors;
 
     NodeModules(ActorSystem<?> system, DoorContext context) {
+        this.context = context;
         ServiceParts parts = new ServiceParts(system, context, this::forDoors);
         queues = new QueueServices(parts);
         mirrors = new MirrorServices(parts);

@@ -34,6 +34,7 @@ import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.authorization.AclAuthorizer;
 import akkord.protocol.security.listener.NodeSecurity;
 import akkord.protocol.services.access.DoorSecurity;
+import akkord.protocol.services.backup.RecoveryCalls;
 import akkord.protocol.services.node.Door;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.DoorRow;
@@ -52,6 +53,8 @@ import akkord.sharding.metadata.ImageCache;
 import akkord.sharding.metadata.ReplicatedState;
 import akkord.sharding.metadata.ServingCheck;
 import akkord.sharding.node.NodeStop.Step;
+import akkord.sharding.node.snapshot.NodeSnapshots;
+import akkord.sharding.node.snapshot.SnapshotContext;
 import akkord.sharding.schema.RegistryLink;
 import akkord.sharding.settings.LibraryDefaults;
 import akkord.sharding.settings.NodeSettings;
@@ -209,7 +212,12 @@ final class NodeStart {
         List<Door.Open> open = doors.open(steps);
         portsOpen.set(true);
         for (Door.Open door : open) planes.membership().whenAddressIsLeft(door::disconnect);
-        startMetrics(checked, planes, doors.modules().join(), open);
+        startMetrics(
+                checked,
+                planes,
+                doors.modules().join(),
+                open,
+                startSnapshots(checked, planes, doors.modules().join()));
         startLiveQueriesWhenCreated(
                 checked.cache(), planes.actors(), doors.modules().join());
         startMirrorsWhenCreated(
@@ -446,6 +454,27 @@ final class NodeStart {
                 () -> BESIDE.execute(() -> LiveQuerySharding.start(actors, modules.sql.liveQueries())));
     }
 
+    private NodeSnapshots startSnapshots(Checked checked, Planes planes, NodeModules modules) {
+        NodeSnapshots snapshots = new NodeSnapshots(new SnapshotContext(
+                settings.nodeId(),
+                effective,
+                checked.data().path(),
+                checked.cache(),
+                modules.context.events(),
+                modules.context.peers(planes.actors()),
+                planes.tiers().store(),
+                planes.tiers()::holdsClaim,
+                modules.mirrors.unguarded(),
+                modules.sql));
+        RecoveryCalls.OfNode.set(planes.actors(), snapshots);
+        checked.cache().once(image -> !image.mirrors().isEmpty(), snapshots::followMirrors);
+        NodeStop.at(planes.actors(), Step.CLOSE_DOORS, "snapshots", () -> {
+            snapshots.close();
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
+        return snapshots;
+    }
+
     private static void startMirrorsWhenCreated(ImageCache cache, ActorSystem<?> actors, NodeModules modules) {
         CompletableFuture<Runnable> started = new CompletableFuture<>();
         cache.once(
@@ -479,7 +508,8 @@ final class NodeStart {
         LOG.debug("{} partitions are open", count);
     }
 
-    private void startMetrics(Checked checked, Planes planes, NodeModules modules, List<Door.Open> doors) {
+    private void startMetrics(
+            Checked checked, Planes planes, NodeModules modules, List<Door.Open> doors, Reporter snapshots) {
         ActorSystem<?> actors = planes.actors();
         ControlPlane control = planes.control();
         List<Reporter> reporters = new ArrayList<>();
@@ -487,6 +517,7 @@ final class NodeStart {
         reporters.add(planes.events().metrics());
         reporters.add(planes.schemas());
         reporters.add(planes.tiers());
+        reporters.add(snapshots);
         reporters.add(modules.mirrors.unguarded()::metrics);
         reporters.add(new JournalMetrics(
                 control.quorum()::latest, checked.data().path().resolve(StartPlan.JOURNAL_FOLDER)));

@@ -123,6 +123,15 @@ final class TierPlane implements Tiers, Reporter {
         }
     }
 
+    @Nullable
+    ObjectStore store() {
+        return store;
+    }
+
+    boolean holdsClaim() throws IOException {
+        return started().holdsClaim();
+    }
+
     void connect(ControllerAccess link) {
         controller.complete(link);
     }

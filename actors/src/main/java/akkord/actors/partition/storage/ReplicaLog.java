@@ -85,4 +85,7 @@ public interface ReplicaLog {
 
     /** Closes, and removes the files. */
     void delete() throws IOException;
+
+    /** Closes the active segment, which must have records. */
+    void roll() throws IOException;
 }

@@ -165,6 +165,11 @@ public record SegmentLogs(NodeLogs logs) implements ReplicaLogs {
         }
 
         @Override
+        public void roll() throws IOException {
+            placed.log().roll();
+        }
+
+        @Override
         public int clean(long nowMillis, long highWatermark) throws IOException {
             return placed.log().clean(nowMillis, highWatermark);
         }

@@ -53,7 +53,7 @@ final class BackedUpQueues {
             String name, Map<String, BackupTopic> waiting, List<BackupVirtualHost> hosts, List<BackupTopic> ordered) {
         BackupTopic topic = waiting.remove(name);
         if (topic == null) return;
-        for (String target : BackedUpExchanges.deadLetterTargets(queue(topic), hosts))
+        for (String target : ExchangeRestore.deadLetterTargets(queue(topic), hosts))
             addAfterTargets(target, waiting, hosts, ordered);
         ordered.add(topic);
     }

@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 /** Takes one backup: finds a consistent cut, copies the records up to it, and writes the manifest. */
 public final class Backup {
 
-    private static final int PARTITIONS_AT_A_TIME = 4;
-
     private final BackupFolder folder;
     private final @Nullable BackupFolder since;
     private final BackupListener listener;
@@ -53,33 +51,44 @@ public final class Backup {
             throws IOException, InterruptedException {
         folder.checkUnused();
         EarlierBackup earlier = since == null ? null : new EarlierBackup(since);
-        try (NodeClients cluster = new NodeClients(node, connect);
-                NodeHolds holds = new NodeHolds()) {
+        FolderDestination destination = new FolderDestination(folder, earlier, listener);
+        try (NodeClients cluster = new NodeClients(node, connect)) {
+            BackupContents contents = take(cluster, topics, destination, listener);
+            remarkOnMirrors(cluster, destination.topicsWithCopiedMarkers());
+            return contents;
+        }
+    }
+
+    /** Writes every {@link StateKind} to the destination, and returns the manifest. */
+    public static BackupContents take(
+            NodeClients cluster, Set<String> topics, BackupDestination destination, BackupListener listener)
+            throws IOException, InterruptedException {
+        try (NodeHolds holds = new NodeHolds()) {
             // fail fast on a wrong address, before any retries
             cluster.running();
-            BackupContents cut = new ConsistentCut(cluster, holds).take(topics);
+            BackupContents moment = new ConsistentCut(cluster, holds).take(topics);
             holds.keepHoldingCompaction();
-            folder.create();
-            PartitionCopy copy =
-                    new PartitionCopy(new LeaderReads(cluster, holds.backupId()), folder, earlier, listener);
+            BackupContents cut = destination.begin(moment);
+            BatchSource source = new LeaderReads(cluster, holds.backupId(), destination.batchBytesMax());
             List<BackupTopic> copied = copyAll(
-                    copy,
+                    source,
+                    destination,
                     cut.getTopicsList().stream()
                             .filter(BackupTopic::getCompacted)
                             .toList());
             holds.releaseAll();
             copied.addAll(copyAll(
-                    copy,
+                    source,
+                    destination,
                     cut.getTopicsList().stream()
                             .filter(topic -> !topic.getCompacted())
                             .toList()));
-            remarkOnMirrors(cluster, copy.topicsWithCopiedMarkers());
-            BackupContents.Builder whole = TopicSelection.withTopics(cut, copied).toBuilder();
-            SchemaBackup.take(cluster, folder.schemas()).ifPresent(whole::setSchemas);
-            if (topics.isEmpty()) SecurityBackup.take(cluster, folder, listener).ifPresent(whole::setSecurity);
-            if (topics.isEmpty()) whole.addAllVirtualHosts(BackedUpExchanges.take(cluster, copied));
-            BackupContents contents = whole.build();
-            folder.finish(contents);
+            StateExport export =
+                    new StateExport(cluster, destination, TopicSelection.withTopics(cut, copied).toBuilder(), listener);
+            for (StateKind kind : StateKind.values())
+                if (topics.isEmpty() || kind == StateKind.SCHEMAS) kind.export(export);
+            BackupContents contents = export.contents().build();
+            destination.finish(contents);
             return contents;
         }
     }
@@ -100,13 +109,14 @@ public final class Backup {
         }
     }
 
-    private List<BackupTopic> copyAll(PartitionCopy copy, List<BackupTopic> topics)
+    private static List<BackupTopic> copyAll(
+            BatchSource source, BackupDestination destination, List<BackupTopic> topics)
             throws IOException, InterruptedException {
-        ExecutorService threads = Executors.newFixedThreadPool(PARTITIONS_AT_A_TIME);
+        ExecutorService threads = Executors.newFixedThreadPool(destination.partitionsAtATime());
         try {
             List<List<Future<BackupPartition>>> begun = topics.stream()
                     .map(topic -> topic.getPartitionsList().stream()
-                            .map(partition -> threads.submit(() -> copy.copy(topic, partition)))
+                            .map(partition -> threads.submit(() -> destination.copy(source, topic, partition)))
                             .toList())
                     .toList();
             List<BackupTopic> copied = new ArrayList<>();
@@ -119,7 +129,7 @@ public final class Backup {
                 if (whole.getPartitionsCount() == topic.getPartitionsCount()) copied.add(whole.build());
                 else deleted.add(topic);
             }
-            for (BackupTopic topic : deleted) leaveOut(topic);
+            for (BackupTopic topic : deleted) destination.discard(topic);
             return copied;
         } finally {
             threads.shutdownNow();
@@ -137,10 +147,5 @@ public final class Backup {
                 return Optional.empty();
             throw new BackupException("The backup is not finished: " + cause.getMessage(), cause);
         }
-    }
-
-    private void leaveOut(BackupTopic topic) throws IOException {
-        listener.remark("the topic " + topic.getName() + " was deleted meanwhile, and is left out");
-        folder.deleteFiles(topic);
     }
 }

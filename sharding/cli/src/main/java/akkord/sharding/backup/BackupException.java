@@ -7,11 +7,11 @@ public final class BackupException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    BackupException(String sentence) {
+    public BackupException(String sentence) {
         super(sentence);
     }
 
-    BackupException(String sentence, Throwable cause) {
+    public BackupException(String sentence, Throwable cause) {
         super(sentence, cause);
     }
 }

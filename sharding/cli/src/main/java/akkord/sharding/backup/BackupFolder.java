@@ -9,6 +9,7 @@ import akkord.protocol.grpc.v1.BackupPiece;
 import akkord.protocol.grpc.v1.BackupTopic;
 import com.google.protobuf.TextFormat;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -29,7 +30,7 @@ import java.util.zip.CheckedInputStream;
  * A backup's files. {@code records/} holds each partition's batches as they were in its log, the schemas and the users. {@code manifest} describes
  * the backup and is written last, so a backup without it is unfinished.
  */
-public final class BackupFolder {
+public final class BackupFolder implements BackupFiles {
 
     private static final String MANIFEST = "manifest";
     private static final String RECORDS = "records";
@@ -37,7 +38,7 @@ public final class BackupFolder {
     /** With schemas, users or shared files. Older versions refuse this format, instead of restoring only a part. */
     private static final String EXTENDED_FORMAT = "# Akkord backup, format 2\n";
 
-    /** With the retention that topics inherit. */
+    /** With the retention that topics inherit, live queries or mirrors. */
     private static final String THIRD_FORMAT = "# Akkord backup, format 3\n";
 
     private static final String CHECKSUM = "# crc32c ";
@@ -92,7 +93,8 @@ public final class BackupFolder {
         return files;
     }
 
-    BatchFile batches(BackupTopic topic, BackupPartition partition) {
+    @Override
+    public BatchFile batches(BackupTopic topic, BackupPartition partition) {
         return new BatchFile(files(topic, partition));
     }
 
@@ -103,12 +105,13 @@ public final class BackupFolder {
         }
     }
 
-    Path security() {
-        return path.resolve(RECORDS).resolve("security");
+    Path file(String name) {
+        return path.resolve(RECORDS).resolve(name);
     }
 
-    Path schemas() {
-        return path.resolve(RECORDS).resolve("schemas");
+    @Override
+    public InputStream open(String name, int crc32c) throws IOException {
+        return Files.newInputStream(file(name));
     }
 
     /** Writes the manifest durably, which completes the backup. The partition files are already synced. */
@@ -124,7 +127,10 @@ public final class BackupFolder {
     }
 
     private static String format(BackupContents contents) {
-        if (contents.getTopicsList().stream().anyMatch(topic -> topic.getInheritedCount() > 0)) return THIRD_FORMAT;
+        if (contents.hasMirrors()
+                || contents.getTopicsList().stream()
+                        .anyMatch(topic -> topic.getInheritedCount() > 0 || topic.getInternal() || topic.getMirrored()))
+            return THIRD_FORMAT;
         return isExtended(contents) ? EXTENDED_FORMAT : FORMAT;
     }
 
@@ -168,15 +174,21 @@ public final class BackupFolder {
         if (contents.hasSecurity())
             verify(
                     "the users, ACLs and quotas",
-                    security(),
+                    file(SECURITY),
                     contents.getSecurity().getBytes(),
                     contents.getSecurity().getCrc32C());
         if (contents.hasSchemas())
             verify(
                     "the schemas",
-                    schemas(),
+                    file(SCHEMAS),
                     contents.getSchemas().getBytes(),
                     contents.getSchemas().getCrc32C());
+        if (contents.hasMirrors())
+            verify(
+                    "the mirrors",
+                    file(MIRRORS),
+                    contents.getMirrors().getBytes(),
+                    contents.getMirrors().getCrc32C());
         return contents;
     }
 

@@ -13,12 +13,19 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Reads the files of a partition batch by batch. */
-final class BatchFile implements AutoCloseable {
+public final class BatchFile implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 256 << 10;
 
     /** @param bytes the file's size according to the manifest; not 0 */
-    record Part(Path path, long bytes, int crc32c) {}
+    public record Part(Path path, long bytes, int crc32c) {}
+
+    /** Opens one of the files. */
+    public interface Opener {
+        InputStream open(Part part) throws IOException;
+    }
+
+    private final Opener opener;
 
     private final Iterator<Part> parts;
     private Path path = Path.of("");
@@ -26,14 +33,19 @@ final class BatchFile implements AutoCloseable {
     private long left;
 
     BatchFile(List<Part> parts) {
+        this(parts, part -> Files.newInputStream(part.path()));
+    }
+
+    public BatchFile(List<Part> parts, Opener opener) {
+        this.opener = opener;
         this.parts = parts.iterator();
     }
 
-    boolean hasNext() {
+    public boolean hasNext() {
         return left > 0 || parts.hasNext();
     }
 
-    ByteBuffer next() throws IOException {
+    public ByteBuffer next() throws IOException {
         if (left == 0) open(parts.next());
         byte[] prefix = new byte[RecordBatch.LENGTH_PREFIX_BYTES];
         in.readFully(prefix);
@@ -50,7 +62,7 @@ final class BatchFile implements AutoCloseable {
         in.close();
         path = part.path();
         left = part.bytes();
-        in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES));
+        in = new DataInputStream(new BufferedInputStream(opener.open(part), BUFFER_BYTES));
     }
 
     @Override

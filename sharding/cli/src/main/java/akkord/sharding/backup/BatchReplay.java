@@ -41,7 +41,12 @@ final class BatchReplay {
                 .setStartOffset(partition.getStartOffset());
     }
 
-    void write(BackupFolder folder, AkkordClient node) throws IOException, InterruptedException {
+    /** Writes all batches as they are, with their markers, so that a mirror can continue the partition. */
+    void keepTransactions() {
+        request.setMirrored(true);
+    }
+
+    void write(BackupFiles folder, AkkordClient node) throws IOException, InterruptedException {
         if (partition.getEndOffset() == 0) return;
         UncommittedBatches uncommitted = UncommittedBatches.of(folder, topic, partition);
         // The log of a tiered partition begins at 0, with a gap.
@@ -50,10 +55,11 @@ final class BatchReplay {
         try (BatchFile file = folder.batches(topic, partition)) {
             while (file.hasNext()) {
                 ByteBuffer batch = file.next();
-                if (RecordBatch.isControl(batch, 0)
+                boolean isGap = RecordBatch.isControl(batch, 0)
                         || RecordBatch.recordCount(batch, 0) == 0
-                        || uncommitted.isLeftOut(batch, 0)
-                        || RecordBatch.lastOffset(batch, 0) < partition.getStartOffset()) continue;
+                        || uncommitted.isLeftOut(batch, 0);
+                if ((isGap && !request.getMirrored()) || RecordBatch.lastOffset(batch, 0) < partition.getStartOffset())
+                    continue;
                 beginsBelowStart |= RecordBatch.baseOffset(batch, 0) < partition.getStartOffset();
                 add(batch);
             }
@@ -65,8 +71,8 @@ final class BatchReplay {
 
     private void add(ByteBuffer batch) throws IOException, InterruptedException {
         if (!batches.isEmpty() && (long) batches.size() + batch.remaining() > REQUEST_BYTES) send();
-        if (RecordBatch.isTransactional(batch, 0)) RecordBatch.clearTransactional(batch, 0);
-        if (RecordBatch.producerId(batch, 0) != RecordBatch.NO_PRODUCER_ID)
+        if (!request.getMirrored() && RecordBatch.isTransactional(batch, 0)) RecordBatch.clearTransactional(batch, 0);
+        if (!request.getMirrored() && RecordBatch.producerId(batch, 0) != RecordBatch.NO_PRODUCER_ID)
             RecordBatch.setProducer(batch, 0, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
         request.setEndOffset(RecordBatch.lastOffset(batch, 0) + 1);
         records += RecordBatch.recordCount(batch, 0);

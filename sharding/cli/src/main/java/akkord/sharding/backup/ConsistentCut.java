@@ -107,8 +107,12 @@ final class ConsistentCut {
 
     private static BackupContents contents(List<AkkordClient> nodes, Set<String> topics)
             throws IOException, InterruptedException {
-        BackupContents all =
-                nodes.get(0).call(BackupsMethods.DESCRIBE_CONTENTS, DescribeContentsRequest.getDefaultInstance());
+        BackupContents all = nodes.get(0)
+                .call(
+                        BackupsMethods.DESCRIBE_CONTENTS,
+                        DescribeContentsRequest.newBuilder()
+                                .setIncludeInternal(true)
+                                .build());
         BackupContents.Builder contents = TopicSelection.of(all, topics, "cluster").toBuilder();
         LogEnds ends = new LogEnds(nodes);
         for (BackupTopic.Builder topic : contents.getTopicsBuilderList())
@@ -117,7 +121,11 @@ final class ConsistentCut {
                         .orElseThrow(() -> new NotNowException(
                                 topic.getName() + "-" + partition.getPartition() + " has no leader that serves."))
                         .log();
-                partition.setStartOffset(log.getStartOffset()).setEndOffset(log.getHighWatermark());
+                partition
+                        .setStartOffset(log.getStartOffset())
+                        .setEndOffset(log.getHighWatermark())
+                        .setLeaderEpoch(log.getLeaderEpoch())
+                        .setLogBytes(log.getBytes());
             }
         return contents.build();
     }

@@ -34,7 +34,7 @@ final class EarlierBackup {
      * Links the files that still hold records of the partition, and returns them in order. There are none if the topic is compacted,
      * since the tombstone of a record in them may be gone, or if the log no longer has their last batch.
      */
-    List<BackupPiece> link(BackupTopic topic, BackupPartition cut, PartitionCopy.Source cluster, BackupFolder to)
+    List<BackupPiece> link(BackupTopic topic, BackupPartition cut, BatchSource cluster, BackupFolder to)
             throws IOException, InterruptedException {
         BackupTopic before = topicsById.get(topic.getId());
         if (before == null
@@ -68,7 +68,7 @@ final class EarlierBackup {
 
     /** A log with the same batch in the same leader epoch is identical up to it. An unclean election may have replaced it. */
     private static boolean isContinued(
-            BackupTopic topic, BackupPartition old, BatchFile.Part newest, PartitionCopy.Source cluster)
+            BackupTopic topic, BackupPartition old, BatchFile.Part newest, BatchSource cluster)
             throws IOException, InterruptedException {
         ByteBuffer last = ByteBuffer.allocate(0);
         try (BatchFile file = new BatchFile(List.of(newest))) {

@@ -12,34 +12,40 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads batches from the current leader of their partition. Thread-safe. */
-final class LeaderReads implements PartitionCopy.Source {
+final class LeaderReads implements BatchSource {
 
     private final NodeClients cluster;
     private final String backupId;
+    private final int batchBytesMax;
 
     /** The cached leaders; null when they must be requested from the nodes. */
     private volatile @Nullable LogEnds known;
 
-    LeaderReads(NodeClients cluster, String backupId) {
+    LeaderReads(NodeClients cluster, String backupId, int batchBytesMax) {
+        this.batchBytesMax = batchBytesMax;
         this.cluster = cluster;
         this.backupId = backupId;
     }
 
     @Override
-    public PartitionCopy.Batches read(BackupTopic topic, BackupPartition partition, long offset)
+    public BatchSource.Batches read(BackupTopic topic, BackupPartition partition, long offset)
             throws IOException, InterruptedException {
         ReadBatchesRequest request = ReadBatchesRequest.newBuilder()
                 .setBackupId(backupId)
                 .setTopicId(topic.getId())
                 .setPartition(partition.getPartition())
                 .setOffset(offset)
+                .setBytesMax(batchBytesMax)
                 .setBelow(partition.getEndOffset())
                 .build();
         return Retries.of(() -> {
             try {
                 AkkordClient node = leader(request);
                 ReadBatchesResponse read = node.call(BackupsMethods.READ_BATCHES, request);
-                return new PartitionCopy.Batches(
+                if (read.getTooLarge())
+                    throw new BatchSource.TooLargeException(
+                            "it has a batch of more than " + batchBytesMax + " bytes, which needs a larger heap");
+                return new BatchSource.Batches(
                         node.server(),
                         read.getStartOffset(),
                         read.getBatches().asReadOnlyByteBuffer().slice());

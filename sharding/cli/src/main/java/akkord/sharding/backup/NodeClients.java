@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /** A connection to each node of a cluster. Thread-safe. */
-final class NodeClients implements AutoCloseable {
+public final class NodeClients implements AutoCloseable {
 
     /** The timeout of requests that a node answers from memory, so that a frozen node does not hold up the backup. */
     static final Duration AT_ONCE = Duration.ofSeconds(10);
@@ -26,13 +26,13 @@ final class NodeClients implements AutoCloseable {
     private final Map<ServerAddress, AkkordClient> clients = new ConcurrentHashMap<>();
 
     /** @param first is not closed by this class */
-    NodeClients(AkkordClient first, Function<ServerAddress, AkkordClient> connect) {
+    public NodeClients(AkkordClient first, Function<ServerAddress, AkkordClient> connect) {
         this.first = first;
         this.connect = connect;
     }
 
     /** The nodes that are not down. The controller's node comes first, because it has the newest metadata. */
-    List<AkkordClient> running() throws InterruptedException {
+    public List<AkkordClient> running() throws InterruptedException {
         DescribeClusterResponse cluster = describe();
         // a single node keeps its existing connection, which may go through a forwarded port
         if (cluster.getNodesCount() == 1) return List.of(first);

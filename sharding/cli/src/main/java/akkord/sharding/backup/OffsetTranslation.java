@@ -13,9 +13,10 @@ final class OffsetTranslation {
     private long records;
     private boolean isKept;
 
-    /** The partition is restored at its former offsets. */
-    void keepOffsets() {
+    /** The partition has its former offsets, and ends at this one. */
+    void keepOffsets(long endOffset) {
         isKept = true;
+        records = endOffset;
     }
 
     /** Registers an offset to translate. Call it before the first {@link #next}. */
@@ -35,7 +36,7 @@ final class OffsetTranslation {
 
     /** The new offset of the first record at or after a registered offset; the end offset if there is none. */
     long of(long formerOffset) {
-        return isKept ? formerOffset : passed.getOrDefault(formerOffset, records);
+        return isKept ? Math.min(formerOffset, records) : passed.getOrDefault(formerOffset, records);
     }
 
     long records() {

@@ -53,7 +53,7 @@ final class RecordReplay implements AutoCloseable {
             (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 2);
     private static final Duration ANSWERS_WITHIN = Duration.ofMinutes(2);
 
-    private final BackupFolder folder;
+    private final BackupFiles folder;
     private final BackupListener listener;
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private final AkkordClient node;
@@ -68,7 +68,7 @@ final class RecordReplay implements AutoCloseable {
             AkkordClient node,
             @Nullable BatchUpload upload,
             Map<String, TopicId> newIds,
-            BackupFolder folder,
+            BackupFiles folder,
             BackupListener listener) {
         this.node = node;
         this.upload = upload;
@@ -94,6 +94,11 @@ final class RecordReplay implements AutoCloseable {
 
     /** Visits the records to restore, with their former offsets. */
     void read(BackupTopic topic, BackupPartition partition, Visitor visitor) throws IOException, InterruptedException {
+        read(folder, topic, partition, visitor);
+    }
+
+    static void read(BackupFiles folder, BackupTopic topic, BackupPartition partition, Visitor visitor)
+            throws IOException, InterruptedException {
         UncommittedBatches uncommitted = UncommittedBatches.of(folder, topic, partition);
         LongPredicate unsettled = BackedUpQueues.unsettled(topic);
         try (BatchFile file = folder.batches(topic, partition)) {

@@ -7,6 +7,7 @@ import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CutStoredTopicsRequest;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
+import akkord.protocol.grpc.v1.ListSnapshotsRequest;
 import akkord.protocol.grpc.v1.ListStoredTopicsRequest;
 import akkord.protocol.grpc.v1.ListStoredTopicsResponse;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
@@ -54,6 +55,9 @@ public final class RestoreFromStore {
     private final AkkordClient node;
     private final List<String> unreadableFolders = new ArrayList<>();
 
+    private String sourceClusterId = "";
+    private boolean hasSnapshot;
+
     /** The topics that an interrupted restore has created. */
     private final Set<String> begun = new HashSet<>();
 
@@ -85,6 +89,9 @@ public final class RestoreFromStore {
                             topic.getName(),
                             topic,
                             (one, other) -> one.getCompleteUntilMs() >= other.getCompleteUntilMs() ? one : other);
+        List<String> withSnapshot = clustersWithSnapshot();
+        for (String id : withSnapshot)
+            if (clusterId.isEmpty() || id.equals(clusterId)) clusters.putIfAbsent(id, Map.of());
         if (clusterId.isEmpty()) clusters.remove(own);
         if (clusters.isEmpty())
             throw new BackupException("The store has no topics of "
@@ -97,15 +104,37 @@ public final class RestoreFromStore {
                             .collect(Collectors.joining(", "))
                     + ".");
         Map<String, StoredTopic> topics = clusters.values().iterator().next();
+        sourceClusterId = clusters.keySet().iterator().next();
+        hasSnapshot = withSnapshot.contains(sourceClusterId);
         for (String folder : listed.getUnreadableFoldersList())
             if (names.isEmpty() && clusters.containsKey(folder.split("/", -1)[0])) unreadableFolders.add(folder);
         for (String name : names)
-            if (!topics.containsKey(name))
+            if (!hasSnapshot && !topics.containsKey(name))
                 throw new BackupException(
                         "The store has no topic " + name + "; it has " + Restore.named(topics.keySet()) + ".");
         return topics.values().stream()
                 .filter(topic -> names.isEmpty() || names.contains(topic.getName()))
                 .toList();
+    }
+
+    private List<String> clustersWithSnapshot() throws IOException, InterruptedException {
+        try {
+            return Retries.of(() -> node.call(BackupsMethods.LIST_SNAPSHOTS, ListSnapshotsRequest.getDefaultInstance()))
+                    .getClusterIdsList();
+        } catch (ServerRefusedException refused) {
+            if (Retries.isUnsupported(refused)) return List.of();
+            throw refused;
+        }
+    }
+
+    /** After {@link #find}: the cluster whose topics were found. */
+    public String sourceClusterId() {
+        return sourceClusterId;
+    }
+
+    /** After {@link #find}: whether that cluster has written files of a snapshot. */
+    public boolean hasSnapshot() {
+        return hasSnapshot;
     }
 
     /** After {@link #find}: the folders of topics that cannot be restored, because none of their manifests can be read. */

@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Retries a step with backoff for as long as a cluster needs to recover from the loss of a node. */
-final class Retries {
+public final class Retries {
 
     private static final Duration AT_MOST = Duration.ofMinutes(2);
     private static final Backoff BACKOFF = new Backoff(200, 10_000);
 
     private Retries() {}
 
-    interface Step<T> {
+    public interface Step<T> {
         T run() throws IOException, InterruptedException;
     }
 
@@ -28,7 +28,7 @@ final class Retries {
         }
     }
 
-    static <T> T of(Step<T> step) throws IOException, InterruptedException {
+    public static <T> T of(Step<T> step) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + AT_MOST.toNanos();
         for (long pause = BACKOFF.minMillis(); ; pause = BACKOFF.after(pause)) {
             try {
@@ -43,7 +43,12 @@ final class Retries {
         }
     }
 
-    static boolean isTransient(ServerRefusedException refused) {
+    public static boolean isTransient(ServerRefusedException refused) {
         return refused.code() == Status.Code.UNAVAILABLE || refused.code() == Status.Code.DEADLINE_EXCEEDED;
+    }
+
+    /** Whether the node or the feature level is too old for the call. Only for calls that cannot conflict. */
+    static boolean isUnsupported(ServerRefusedException refused) {
+        return refused.code() == Status.Code.UNIMPLEMENTED || refused.code() == Status.Code.FAILED_PRECONDITION;
     }
 }

@@ -15,19 +15,19 @@ import com.google.common.hash.Hashing;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /** Restores the schemas of a backup with their ids. It only adds: versions and settings that the cluster has are kept. */
-public final class SchemaRestore {
+public final class SchemaRestore implements StateKind.Import {
 
     /** Counted in seconds from here, ids last until 2088. */
     private static final Instant FIRST_SECOND = Instant.parse("2020-01-01T00:00:00Z");
@@ -46,21 +46,24 @@ public final class SchemaRestore {
     }
 
     private final AkkordClient node;
-    private final BackupFolder folder;
+    private final BackupFiles folder;
     private final BackupContents contents;
     private final Predicate<String> subjects;
 
-    /** @param subjects the subjects to restore; versions that they reference come with them. The empty name is the registry's settings */
-    public SchemaRestore(AkkordClient node, BackupFolder folder, BackupContents contents, Predicate<String> subjects) {
-        this.node = node;
-        this.folder = folder;
-        this.contents = contents;
-        this.subjects = subjects;
+    private final boolean isWanted;
+
+    SchemaRestore(RestoreJob job) {
+        this.node = job.node;
+        this.folder = job.files;
+        this.contents = job.contents;
+        this.isWanted = job.options.subjects() != null;
+        this.subjects = Objects.requireNonNullElse(job.options.subjects(), subject -> false);
     }
 
     /** Refuses a cluster in which an id or version of the backup means another schema. Changes nothing. */
+    @Override
     public void check() throws IOException, InterruptedException {
-        if (!contents.hasSchemas()) return;
+        if (!isWanted || !contents.hasSchemas()) return;
         Set<Key> selected = selected();
         Map<Integer, Long> hashes = new HashMap<>();
         Map<Key, Integer> ids = new HashMap<>();
@@ -73,9 +76,7 @@ public final class SchemaRestore {
         Retries.of(() -> {
             try (AnswerStream<ExportSchemasRequest, ExportSchemasResponse> pages =
                     node.stream(SchemasMethods.EXPORT, ExportSchemasRequest.getDefaultInstance())) {
-                for (ExportSchemasResponse page = SchemaBackup.next(pages);
-                        page != null;
-                        page = SchemaBackup.next(pages))
+                for (ExportSchemasResponse page = SchemaPages.next(pages); page != null; page = SchemaPages.next(pages))
                     for (SchemaVersion present : page.getVersionsList()) requireSame(present, hashes, ids);
             }
             return true;
@@ -97,9 +98,14 @@ public final class SchemaRestore {
         return Hashing.sha256().hashBytes(version.getSchema().toByteArray()).asLong();
     }
 
-    /** Call it after {@link #check}, and before the topics are filled. Can be repeated. */
-    public void run(long nowMillis) throws IOException, InterruptedException {
-        skipIds(node, contents, nowMillis);
+    @Override
+    public void restore() {}
+
+    /** Imports the schemas before any topic is filled. Can be repeated. */
+    @Override
+    public void prepare() throws IOException, InterruptedException {
+        if (!isWanted) return;
+        skipIds(node, contents, System.currentTimeMillis());
         if (!contents.hasSchemas()) return;
         Set<Key> selected = selected();
         boolean isWhole = subjects.test(SubjectConfig.REGISTRY);
@@ -126,7 +132,7 @@ public final class SchemaRestore {
         try {
             Retries.of(() -> node.call(SchemasMethods.IMPORT_SCHEMAS, request));
         } catch (ServerRefusedException refused) {
-            if (contents.hasSchemas() || !SchemaBackup.meansNoRegistry(refused)) throw refused;
+            if (contents.hasSchemas() || !Retries.isUnsupported(refused)) throw refused;
         }
     }
 
@@ -163,7 +169,8 @@ public final class SchemaRestore {
     }
 
     private void read(PageReader reader) throws IOException, InterruptedException {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(folder.schemas()))) {
+        try (InputStream in = new BufferedInputStream(
+                folder.open(BackupFiles.SCHEMAS, contents.getSchemas().getCrc32C()))) {
             for (ExportSchemasResponse page = ExportSchemasResponse.parseDelimitedFrom(in);
                     page != null;
                     page = ExportSchemasResponse.parseDelimitedFrom(in)) reader.read(page);

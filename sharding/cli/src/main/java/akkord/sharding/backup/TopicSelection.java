@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Narrows the contents of a cluster or backup to some topics. */
-final class TopicSelection {
+public final class TopicSelection {
 
     private TopicSelection() {}
 
@@ -20,7 +20,7 @@ final class TopicSelection {
      *
      * @param source "cluster" or "backup", for the error message about a missing topic
      */
-    static BackupContents of(BackupContents all, Set<String> names, String source) throws BackupException {
+    public static BackupContents of(BackupContents all, Set<String> names, String source) throws BackupException {
         if (names.isEmpty()) return withTopics(all, all.getTopicsList());
         Set<String> missing = new TreeSet<>(names);
         all.getTopicsList().forEach(topic -> missing.remove(topic.getName()));
@@ -37,6 +37,7 @@ final class TopicSelection {
         return some.toBuilder()
                 .clearConfig()
                 .clearSecurity()
+                .clearMirrors()
                 .clearVirtualHosts()
                 .clearGroups()
                 .addAllGroups(readers)

@@ -24,7 +24,7 @@ final class UncommittedBatches implements BatchReader.Filter {
     /** By producer id: the aborted offset ranges, from start to exclusive end. */
     private final Map<Long, NavigableMap<Long, Long>> aborted = new HashMap<>();
 
-    static UncommittedBatches of(BackupFolder folder, BackupTopic topic, BackupPartition partition) throws IOException {
+    static UncommittedBatches of(BackupFiles folder, BackupTopic topic, BackupPartition partition) throws IOException {
         UncommittedBatches uncommitted = new UncommittedBatches();
         try (BatchFile file = folder.batches(topic, partition)) {
             while (file.hasNext()) uncommitted.add(file.next());

@@ -18,6 +18,7 @@ import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.WatchClusterRequest;
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -25,6 +26,7 @@ import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory
 import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -53,7 +55,7 @@ public final class AkkordClient implements AutoCloseable {
     private final ServerAddress server;
     private final ManagedChannel channel;
     private final Duration answerWithin;
-    private final ClientSecurity security;
+    private final Supplier<ChannelCredentials> credentials;
 
     /** Without TLS and credentials, and with {@link #silenceTransport}. */
     public AkkordClient(ServerAddress server, Duration answerWithin) {
@@ -65,10 +67,15 @@ public final class AkkordClient implements AutoCloseable {
      * @throws IllegalArgumentException if a file that {@code security} names cannot be used
      */
     public AkkordClient(ServerAddress server, Duration answerWithin, ClientSecurity security) {
+        this(server, answerWithin, security::credentials);
+    }
+
+    /** @param credentials asked once for each new connection */
+    public AkkordClient(ServerAddress server, Duration answerWithin, Supplier<ChannelCredentials> credentials) {
         this.server = server;
         this.answerWithin = answerWithin;
-        this.security = security;
-        this.channel = NettyChannelBuilder.forAddress(server.host(), server.port(), security.credentials())
+        this.credentials = credentials;
+        this.channel = NettyChannelBuilder.forAddress(server.host(), server.port(), credentials.get())
                 .maxInboundMessageSize(ANSWER_BYTES_MAX)
                 .keepAliveTime(PING_EVERY.toSeconds(), TimeUnit.SECONDS)
                 .directExecutor()
@@ -96,7 +103,7 @@ public final class AkkordClient implements AutoCloseable {
 
     /** A new client of another node, with the same deadline and security. */
     public AkkordClient at(ServerAddress other) {
-        return new AkkordClient(other, answerWithin, security);
+        return new AkkordClient(other, answerWithin, credentials);
     }
 
     /** One request, one answer, within the deadline given to the constructor. */

@@ -2,6 +2,7 @@ package akkord.sharding.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.security.pem.Pem;
 import io.grpc.CallCredentials;
 import io.grpc.ChannelCredentials;
 import io.grpc.CompositeChannelCredentials;
@@ -11,6 +12,7 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -70,6 +72,19 @@ public final class ClientSecurity {
     /** Mutual TLS, by a PKCS12 or JKS file. */
     public ClientSecurity withKeyStore(Path store, String password) {
         return with(keys -> keys.identifyByStore(store, password));
+    }
+
+    /** As {@link #withAuthorities}, with the text of the file. */
+    public ClientSecurity withAuthoritiesText(String pem) {
+        return with(keys -> keys.trust(Pem.certificates(pem)));
+    }
+
+    /** As {@link #withCertificate(Path, Path, String)}, with the texts of the files. */
+    public ClientSecurity withCertificateText(String chainPem, String keyPem, String password) {
+        return with(keys -> {
+            List<X509Certificate> chain = Pem.certificates(chainPem);
+            keys.identify(chain, Pem.privateKey(keyPem, chain.get(0).getPublicKey(), password.toCharArray()));
+        });
     }
 
     /** Sends basic credentials with every call. Without TLS they travel unencrypted. */

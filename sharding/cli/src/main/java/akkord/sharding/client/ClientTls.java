@@ -44,9 +44,12 @@ final class ClientTls {
     }
 
     void trustPem(Path file) throws IOException, GeneralSecurityException {
+        trust(read(file, Pem::certificates));
+    }
+
+    void trust(List<X509Certificate> authorities) throws IOException, GeneralSecurityException {
         KeyStore store = emptyStore();
-        for (X509Certificate authority : read(file, Pem::certificates))
-            store.setCertificateEntry("authority-" + store.size(), authority);
+        for (X509Certificate authority : authorities) store.setCertificateEntry("authority-" + store.size(), authority);
         trust(store);
     }
 
@@ -61,6 +64,10 @@ final class ClientTls {
             KeyPairs.check(parsed, chain.get(0));
             return parsed;
         });
+        identify(chain, key);
+    }
+
+    void identify(List<X509Certificate> chain, PrivateKey key) throws IOException, GeneralSecurityException {
         KeyStore store = emptyStore();
         store.setKeyEntry("key", key, new char[0], chain.toArray(Certificate[]::new));
         identify(store, "");

@@ -9,17 +9,22 @@ import akkord.protocol.grpc.v1.AlterMirrorRequest;
 import akkord.protocol.grpc.v1.CreateMirrorRequest;
 import akkord.protocol.grpc.v1.DeleteMirrorRequest;
 import akkord.protocol.grpc.v1.DeleteMirrorResponse;
+import akkord.protocol.grpc.v1.ExportMirrorsResponse;
+import akkord.protocol.grpc.v1.ExportedMirror;
 import akkord.protocol.grpc.v1.ListMirrorsResponse;
 import akkord.protocol.grpc.v1.MirrorDescription;
 import akkord.protocol.grpc.v1.MirrorOnNode;
 import akkord.protocol.grpc.v1.MirrorPartition;
 import akkord.protocol.grpc.v1.MirrorPartition.State;
+import akkord.protocol.grpc.v1.MirrorSource;
 import akkord.protocol.grpc.v1.MirrorSummary;
 import akkord.protocol.grpc.v1.PromoteMirrorRequest;
 import akkord.protocol.grpc.v1.PromoteMirrorResponse;
 import akkord.protocol.grpc.v1.ResumeMirrorRequest;
 import akkord.protocol.grpc.v1.VerifyMirrorRequest;
 import akkord.protocol.grpc.v1.VerifyMirrorResponse;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.NodeImage;
@@ -28,6 +33,9 @@ import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +63,51 @@ final class MirrorAdmin {
         return describe(in.getName());
     }
 
+    MirrorDescription restore(ExportedMirror in) {
+        new MirrorSetup(context, target).restore(in);
+        return describe(in.getDefinition().getName());
+    }
+
+    ExportMirrorsResponse export() {
+        MetadataImage image = context.metadata().image();
+        ExportMirrorsResponse.Builder response = ExportMirrorsResponse.newBuilder();
+        for (MirrorImage mirror : new TreeMap<>(image.mirrors()).values())
+            if (mirror.state() != MirrorImage.State.PROMOTED && image.allows(Feature.SNAPSHOTS))
+                response.addMirrors(exported(mirror));
+        return response.build();
+    }
+
+    /** Leaves the login out if the cluster has no secret, because anybody could then decrypt it. */
+    private ExportedMirror exported(MirrorImage mirror) {
+        MirrorImage.Source bare =
+                MirroredSite.with(new MirrorImage.Source(mirror.source().servers(), Map.of()), context.site(mirror));
+        boolean hasLogin = !context.logins()
+                .decrypted(mirror.source(), context.metadata().image().clusterId())
+                .equals(Optional.of(bare));
+        boolean keepsLogin = hasLogin && context.logins().hasSecret();
+        MirrorImage.Source way = keepsLogin ? context.encrypted(mirror).source() : bare;
+        ExportedMirror.Builder exported = ExportedMirror.newBuilder()
+                .setSourceClusterId(mirror.sourceClusterId())
+                .addAllCopiedAcls(mirror.copiedAcls())
+                .setLacksLogin(hasLogin && !keepsLogin);
+        exported.getDefinitionBuilder()
+                .setName(mirror.name())
+                .setSource(MirrorSource.newBuilder().setServers(way.servers()).putAllProperties(way.properties()))
+                .setTopics(mirror.topics())
+                .setGroups(mirror.groups())
+                .setMaxBytesPerSecond(mirror.bytesPerSecondMax())
+                .setReplicationFactor(mirror.replicationFactor())
+                .setSkipLostRecords(mirror.skipsLostRecords())
+                .setAcls(mirror.copiesAcls())
+                .setSchemaRegistry(mirror.schemaRegistry());
+        for (TopicImage topic : context.topicsOf(mirror.name()))
+            if (topic.isReadOnly())
+                exported.putSourceTopicIds(
+                        topic.name(),
+                        Objects.requireNonNull(topic.mirror()).sourceId().toString());
+        return exported.build();
+    }
+
     ListMirrorsResponse list() {
         ListMirrorsResponse.Builder response = ListMirrorsResponse.newBuilder();
         for (MirrorImage mirror : new TreeMap<>(context.metadata().image().mirrors()).values())
@@ -74,6 +127,7 @@ final class MirrorAdmin {
                 .setSkipLostRecords(mirror.skipsLostRecords())
                 .setAcls(mirror.copiesAcls())
                 .setSchemaRegistry(mirror.schemaRegistry())
+                .setSite(context.site(mirror))
                 .addAllPartitions(measured.getPartitionsList())
                 .addAllPromotedTopics(context.topicsOf(name, MirroredTopic.Phase.PROMOTED).stream()
                         .map(TopicImage::name)

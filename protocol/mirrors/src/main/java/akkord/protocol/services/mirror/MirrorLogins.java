@@ -40,6 +40,10 @@ public final class MirrorLogins {
         secretKeys = secret.map(known -> known.keys(PURPOSE)).orElse(List.of());
     }
 
+    boolean hasSecret() {
+        return !secretKeys.isEmpty();
+    }
+
     /** The source encrypted with the key in use. It is unchanged if it is so already, or cannot be read. */
     MirrorImage.Source encrypted(MirrorImage.Source source, String clusterId) {
         if (source.properties().isEmpty()) return source;

@@ -27,6 +27,8 @@ final class MirrorRights {
             row("Mirrors/Promote").needsOnCluster(ALTER),
             row("Mirrors/Verify").needsOnCluster(ALTER),
             row("Mirrors/Delete").needsOnCluster(ALTER),
+            row("Mirrors/ExportMirrors").needsOnCluster(ALTER),
+            row("Mirrors/ImportMirror").needsOnCluster(ALTER),
             row("Mirrors/MeasureNode").openTo(Audience.NODES));
 
     private MirrorRights() {}

@@ -7,9 +7,11 @@ import akkord.protocol.controller.ControllerCommand.NewTopic;
 import akkord.protocol.controller.MirrorStep;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.AlterMirrorRequest;
 import akkord.protocol.grpc.v1.CreateMirrorRequest;
+import akkord.protocol.grpc.v1.ExportedMirror;
 import akkord.protocol.grpc.v1.MirrorSource;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
@@ -53,7 +55,8 @@ final class MirrorSetup {
     /** Returns the notes on topics that could not be created after all. */
     List<String> create(CreateMirrorRequest in) throws IOException {
         checkRequest(in);
-        MirrorImage.Source way = source(in.getSource());
+        MirrorImage.Source way = source(in.getSource(), "");
+        checkCoversAll(MirroredSite.of(way), in.getTopics(), in.getGroups());
         try (SourceCalls source =
                 new SourceCalls(in.getName(), way, "", context.settings().source())) {
             String clusterId = source.metadata(List.of()).clusterId();
@@ -166,8 +169,17 @@ final class MirrorSetup {
 
     /** Servers and properties change only together, so that stored credentials are never sent to a new address. */
     void alter(AlterMirrorRequest in) throws SourceException {
+        if (in.getForgetSite()) {
+            MirrorImage.Source plain = MirroredSite.with(
+                    context.decrypted(context.mirror(in.getName()).source()), "");
+            target.update(in.getName(), mirror -> mirror.withSource(plain));
+        }
         MirrorImage present = context.mirror(in.getName());
-        MirrorImage.Source way = in.hasSource() ? source(in.getSource()) : null;
+        MirrorImage.Source way = in.hasSource() ? source(in.getSource(), context.site(present)) : null;
+        checkCoversAll(
+                way == null ? context.site(present) : MirroredSite.of(way),
+                in.hasTopics() ? in.getTopics() : present.topics(),
+                in.hasGroups() ? in.getGroups() : present.groups());
         if (way != null)
             try (SourceCalls source = new SourceCalls(
                     in.getName(),
@@ -194,10 +206,62 @@ final class MirrorSetup {
                         mirror.copiedAcls()));
     }
 
-    private static MirrorImage.Source source(MirrorSource given) {
+    /** Adds the mirror of a backup as paused. Its login stays as it was encrypted. */
+    void restore(ExportedMirror exported) {
+        CreateMirrorRequest in = exported.getDefinition();
+        requireSnapshots();
+        checkRequest(in);
+        String clusterId = context.metadata().image().clusterId();
+        if (exported.getSourceClusterId().equals(clusterId)) throw refused("the source is this very cluster");
+        MirrorImage.Source way = new MirrorImage.Source(
+                in.getSource().getServers(), in.getSource().getPropertiesMap());
+        MirrorImage.Source plain =
+                context.logins().decrypted(way, clusterId).orElse(new MirrorImage.Source(way.servers(), Map.of()));
+        SourceProperties.check(MirroredSite.with(plain, ""));
+        target.store(new MirrorImage(
+                in.getName(),
+                0,
+                MirrorImage.State.PAUSED,
+                way,
+                exported.getSourceClusterId(),
+                pattern(in.getTopics()),
+                pattern(in.getGroups()),
+                rate(in.getMaxBytesPerSecond()),
+                in.getReplicationFactor(),
+                in.getSkipLostRecords(),
+                in.getAcls(),
+                in.getSchemaRegistry(),
+                exported.getCopiedAclsList()));
+        List<TopicImage> topics = exported.getSourceTopicIdsMap().keySet().stream()
+                .flatMap(name -> context.metadata().image().topic(name).stream())
+                .toList();
+        long nowMillis = System.currentTimeMillis();
+        target.take(
+                in.getName(),
+                topics,
+                topic -> new MirrorStep.Adopt(
+                        topic.id(), TopicId.parse(exported.getSourceTopicIdsOrThrow(topic.name())), nowMillis));
+    }
+
+    private MirrorImage.Source source(MirrorSource given, String presentSite) {
         MirrorImage.Source source = new MirrorImage.Source(given.getServers(), given.getPropertiesMap());
         SourceProperties.check(source);
-        return source;
+        if (given.getSite().isEmpty()) return MirroredSite.with(source, presentSite);
+        requireSnapshots();
+        SourceProperties.check(new MirrorImage.Source(given.getSite(), Map.of()));
+        return MirroredSite.with(source, given.getSite());
+    }
+
+    private void requireSnapshots() {
+        Feature.SNAPSHOTS.refusalAt(context.metadata().image().featureLevel()).ifPresent(why -> {
+            throw new RefusedException(why);
+        });
+    }
+
+    private static void checkCoversAll(String site, String topics, String groups) {
+        if (!site.isEmpty()
+                && !(pattern(topics).equals(NamePattern.ALL) && pattern(groups).equals(NamePattern.ALL)))
+            throw invalid("a mirror of a site copies everything, so it takes neither --topics nor --groups");
     }
 
     private static String pattern(String given) {

@@ -9,6 +9,9 @@ import akkord.protocol.grpc.v1.CreateMirrorRequest;
 import akkord.protocol.grpc.v1.DeleteMirrorRequest;
 import akkord.protocol.grpc.v1.DeleteMirrorResponse;
 import akkord.protocol.grpc.v1.DescribeMirrorRequest;
+import akkord.protocol.grpc.v1.ExportMirrorsRequest;
+import akkord.protocol.grpc.v1.ExportMirrorsResponse;
+import akkord.protocol.grpc.v1.ExportedMirror;
 import akkord.protocol.grpc.v1.ListMirrorsRequest;
 import akkord.protocol.grpc.v1.ListMirrorsResponse;
 import akkord.protocol.grpc.v1.MirrorDescription;
@@ -20,6 +23,7 @@ import akkord.protocol.grpc.v1.PromoteMirrorResponse;
 import akkord.protocol.grpc.v1.ResumeMirrorRequest;
 import akkord.protocol.grpc.v1.VerifyMirrorRequest;
 import akkord.protocol.grpc.v1.VerifyMirrorResponse;
+import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metrics.Family;
 import com.google.common.base.Suppliers;
@@ -27,6 +31,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -165,5 +170,27 @@ public final class MirrorsService implements Mirrors {
     @Override
     public CompletionStage<MirrorOnNode> measureNode(DescribeMirrorRequest in) {
         return CompletableFuture.completedFuture(parts.get().threads().measure(in.getName()));
+    }
+
+    @Override
+    public CompletionStage<ExportMirrorsResponse> exportMirrors(ExportMirrorsRequest in) {
+        return call(MirrorAdmin::export);
+    }
+
+    @Override
+    public CompletionStage<MirrorDescription> importMirror(ExportedMirror in) {
+        return call(admin -> admin.restore(in));
+    }
+
+    /**
+     * Returns the site that the mirror covers, if any.
+     *
+     * @throws IOException if this node cannot decrypt the mirror's properties
+     */
+    public Optional<MirroredSite> site(MirrorImage mirror) throws IOException {
+        MirrorImage.Source source = parts.get().context().decrypted(mirror.source());
+        return Optional.of(MirroredSite.of(source))
+                .filter(servers -> !servers.isEmpty())
+                .map(servers -> new MirroredSite(servers, source.properties()));
     }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.services.mirror;
 
+import akkord.protocol.config.TopicName;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -48,8 +50,8 @@ final class TopicSync {
     /** Differences from the source that lose no record. */
     private final List<String> remarks = new ArrayList<>();
 
-    /** The source's durable queues that match the mirror's pattern. */
-    private final List<String> queues = new ArrayList<>();
+    /** What only a mirror of the site would copy, by the topics that store it and match the pattern. */
+    private final Map<String, String> ofSite = new TreeMap<>();
 
     private final TargetCluster target;
     private final MirrorImage mirror;
@@ -67,6 +69,8 @@ final class TopicSync {
         List<String> names = new ArrayList<>();
         for (SourceTopic topic : metadata.topics().values()) {
             TopicImage local = image.topics().get(topic.name());
+            if (NODES_OWN.contains(topic.name()) && pattern.test(topic.name()))
+                ofSite.put(topic.name(), topic.name().equals(TopicName.LIVE_QUERIES) ? "live queries" : "MQTT's state");
             boolean isOurs = local != null && local.isOfMirror(mirror.name());
             if (isOurs ? isFollowing(local, topic) : !isInternal(topic, mirror) && pattern.test(topic.name()))
                 names.add(topic.name());
@@ -82,6 +86,7 @@ final class TopicSync {
                         "topic " + name + ": " + (result == null ? "the source tells no settings" : result.problem()));
             else compare(Objects.requireNonNull(metadata.topics().get(name)), own, image, followed);
         }
+        if (!context.site(mirror).isEmpty()) ofSite.clear();
     }
 
     /** Akkord's own topics, and those of Kafka and its tools, begin with two underscores. A pattern that spells those out asks for such topics. */
@@ -107,7 +112,7 @@ final class TopicSync {
         SourceCalls.Setting format = settings.get("message.format.version");
         // The records of a durable queue mean nothing without its keeper's state.
         if (settings.containsKey(TopicSettings.QUEUE_KEY)) {
-            queues.add(name);
+            ofSite.put(name, "a durable queue");
             return;
         }
         if (format != null && OLD_FORMAT.matcher(format.value()).matches()) {
@@ -161,14 +166,15 @@ final class TopicSync {
 
     /** Whether every topic that the mirror's pattern names follows the source. */
     boolean coversAll() {
-        return problems.isEmpty() && foreign.isEmpty() && queues.isEmpty();
+        return problems.isEmpty() && foreign.isEmpty() && ofSite.isEmpty();
     }
 
     /** The problems, the topics that are left out, and the differences from the source. */
     List<String> notes() {
         List<String> notes = new ArrayList<>(problems);
         notes.addAll(remarks);
-        for (String queue : queues) notes.add("topic " + queue + " is not mirrored, because it stores a durable queue");
+        ofSite.forEach((topic, state) -> notes.add("topic " + topic + " is not mirrored, because it stores " + state
+                + "; a mirror with --site copies that"));
         for (TopicImage topic : foreign)
             notes.add("topic " + topic.name() + " is not mirrored, because it exists here already");
         return notes;

@@ -8,9 +8,13 @@ import akkord.protocol.address.HostLookup;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.security.listener.ListenerSecurity;
 import io.grpc.CallCredentials;
+import io.grpc.ChannelCredentials;
+import io.grpc.CompositeChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NegotiationType;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +50,16 @@ public record PeerPorts(ActorSystem<?> system, DoorSecurity security) {
                 .withTls(false)
                 .withCallCredentials(new NodeToken(security.listener()))
                 .withChannelBuilderOverrides(channel -> special.apply(prepared(channel)));
+    }
+
+    /** The same TLS and authentication, for a channel of grpc-java. */
+    public ChannelCredentials credentials() {
+        return CompositeChannelCredentials.create(
+                security.listener()
+                        .tls()
+                        .map(tls -> NettySslContextChannelCredentials.create(new RenewedClientTls(tls)))
+                        .orElseGet(InsecureChannelCredentials::create),
+                new NodeToken(security.listener()));
     }
 
     /** Adds TLS, and keep-alive pings that detect a peer that died without closing the connection. */

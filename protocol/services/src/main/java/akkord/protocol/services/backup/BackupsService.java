@@ -27,6 +27,8 @@ import akkord.protocol.grpc.v1.HoldRequest;
 import akkord.protocol.grpc.v1.HoldResponse;
 import akkord.protocol.grpc.v1.ListLogEndsRequest;
 import akkord.protocol.grpc.v1.ListLogEndsResponse;
+import akkord.protocol.grpc.v1.ListSnapshotsRequest;
+import akkord.protocol.grpc.v1.ListSnapshotsResponse;
 import akkord.protocol.grpc.v1.ListStoredTopicsRequest;
 import akkord.protocol.grpc.v1.ListStoredTopicsResponse;
 import akkord.protocol.grpc.v1.ListUnfinishedRequest;
@@ -34,12 +36,16 @@ import akkord.protocol.grpc.v1.ListUnfinishedResponse;
 import akkord.protocol.grpc.v1.ReadBatchesRequest;
 import akkord.protocol.grpc.v1.ReadBatchesResponse;
 import akkord.protocol.grpc.v1.ReadSecurityRequest;
+import akkord.protocol.grpc.v1.ReadSnapshotRequest;
+import akkord.protocol.grpc.v1.ReadSnapshotResponse;
 import akkord.protocol.grpc.v1.RestoreBatchesRequest;
+import akkord.protocol.grpc.v1.RestoreLiveQueryRequest;
 import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.RestoreStoredPartitionRequest;
 import akkord.protocol.grpc.v1.RestoredPartition;
 import akkord.protocol.grpc.v1.StoredCut;
+import akkord.protocol.grpc.v1.TakeSnapshotRequest;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -112,18 +118,21 @@ public final class BackupsService implements Backups {
     @Override
     public CompletionStage<BackupContents> describeContents(DescribeContentsRequest in) {
         MetadataImage image = context.metadata().image();
-        return groups.read(image).thenCombine(topics(image), (positions, topics) -> BackupContents.newBuilder()
-                .setClusterId(image.clusterId())
-                .setTakenMs(System.currentTimeMillis())
-                .putAllConfig(copied(image.nodeConfig().getOrDefault(ALL_NODES, Map.of())))
-                .addAllTopics(topics)
-                .addAllGroups(positions)
-                .build());
+        return groups.read(image)
+                .thenCombine(
+                        topics(image, in.getIncludeInternal() && image.allows(Feature.SNAPSHOTS)),
+                        (positions, topics) -> BackupContents.newBuilder()
+                                .setClusterId(image.clusterId())
+                                .setTakenMs(System.currentTimeMillis())
+                                .putAllConfig(copied(image.nodeConfig().getOrDefault(ALL_NODES, Map.of())))
+                                .addAllTopics(topics)
+                                .addAllGroups(positions)
+                                .build());
     }
 
-    private CompletionStage<List<BackupTopic>> topics(MetadataImage image) {
+    private CompletionStage<List<BackupTopic>> topics(MetadataImage image, boolean includesInternal) {
         return Source.from(new TreeMap<>(image.topics()).values())
-                .filter(topic -> !topic.internal())
+                .filter(topic -> includesInternal || !topic.internal())
                 .mapAsync(system.settings().config().getInt("akkord.backup.groups-at-a-time-max"), this::withQueue)
                 .runWith(Sink.seq(), system);
     }
@@ -154,6 +163,8 @@ public final class BackupsService implements Backups {
         if (context.metadata().image().allows(Feature.INHERITED_RETENTION))
             described.putAllInherited(
                     InheritedRetention.of(topic.config(), context.settings().now()));
+        if (context.metadata().image().allows(Feature.SNAPSHOTS))
+            described.setInternal(topic.internal()).setMirrored(topic.isReadOnly());
         for (int number = 0; number < topic.partitions().size(); number++)
             described.addPartitionsBuilder().setPartition(number);
         return described.build();
@@ -249,6 +260,33 @@ public final class BackupsService implements Backups {
                 ? null
                 : Duration.ofMillis(Integer.toUnsignedLong(in.getRespondWithinMs()));
         return stored().restore(StoredMessages.order(in), within).thenApply(StoredMessages::of);
+    }
+
+    @Override
+    public CompletionStage<ListSnapshotsResponse> listSnapshots(ListSnapshotsRequest in) {
+        return RecoveryCalls.OfNode.get(system).listSnapshots();
+    }
+
+    @Override
+    public CompletionStage<ReadSnapshotResponse> readSnapshot(ReadSnapshotRequest in) {
+        return RecoveryCalls.OfNode.get(system).readSnapshot(in);
+    }
+
+    @Override
+    public CompletionStage<RestoreResponse> takeSnapshot(TakeSnapshotRequest in) {
+        return RecoveryCalls.OfNode.get(system)
+                .takeSnapshot(in.getMirror())
+                .thenApply(done -> RestoreResponse.getDefaultInstance());
+    }
+
+    @Override
+    public CompletionStage<RestoreResponse> restoreLiveQuery(RestoreLiveQueryRequest in) {
+        Feature.SNAPSHOTS.refusalAt(context.metadata().image().featureLevel()).ifPresent(why -> {
+            throw new RefusedException(why);
+        });
+        return RecoveryCalls.OfNode.get(system)
+                .restoreLiveQuery(in)
+                .thenApply(done -> RestoreResponse.getDefaultInstance());
     }
 
     private static List<ConfigOp> set(Map<String, String> config) {

@@ -20,7 +20,6 @@ import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.LogSlice;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.partition.TierStatus;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,7 +55,8 @@ final class LedLogs {
                     .setPartition(view.partition().partition())
                     .setLeaderEpoch(view.leaderEpoch())
                     .setStartOffset(view.logStartOffset())
-                    .setHighWatermark(view.highWatermark());
+                    .setHighWatermark(view.highWatermark())
+                    .setBytes(view.log() == null ? 0 : view.log().sizeBytes(view.logStartOffset(), Long.MAX_VALUE));
         }
         return response.build();
     }
@@ -84,7 +84,7 @@ final class LedLogs {
                 .thenApply(answer -> {
                     ReadBatchesResponse.Builder response =
                             ReadBatchesResponse.newBuilder().setStartOffset(log.logStartOffset());
-                    if (wanted.getOffset() >= response.getStartOffset()) response.setBatches(answer.orRefuse(name));
+                    if (wanted.getOffset() >= response.getStartOffset()) response.mergeFrom(answer.orRefuse(name));
                     return response.build();
                 });
     }
@@ -102,15 +102,19 @@ final class LedLogs {
     }
 
     /** Reads and validates batches, so that the replica learns of corruption and no backup contains any. */
-    private ByteString batches(LogReader log, ReadBatchesRequest wanted) throws IOException {
+    private ReadBatchesResponse batches(LogReader log, ReadBatchesRequest wanted) throws IOException {
         try (LogSlice slice = log.read(wanted.getOffset(), wanted.getBelow(), readBytesMax, true)) {
+            if (wanted.getBytesMax() > 0 && slice.length() > Math.max(wanted.getBytesMax(), readBytesMax))
+                return ReadBatchesResponse.newBuilder().setTooLarge(true).build();
             ByteBuffer bytes = ByteBuffer.allocate(slice.length());
             slice.copyTo(bytes);
             for (int at = 0; at < slice.length(); at += RecordBatch.sizeInBytes(bytes, at)) {
                 BatchFault fault = BatchCheck.fault(bytes, at, slice.length());
                 if (fault != null) throw slice.damaged(at, fault.sentence());
             }
-            return UnsafeByteOperations.unsafeWrap(bytes.array());
+            return ReadBatchesResponse.newBuilder()
+                    .setBatches(UnsafeByteOperations.unsafeWrap(bytes.array()))
+                    .build();
         }
     }
 }

@@ -143,7 +143,7 @@ final class RestoredBatches {
     private void check(ByteBuffer all) {
         String fault = CopiedBatches.fault(all, request.getLogEndOffset());
         for (int at = 0; fault == null && at < all.limit(); at += RecordBatch.sizeInBytes(all, at))
-            if (RecordBatch.isTransactional(all, at) || RecordBatch.isControl(all, at))
+            if (!request.getMirrored() && (RecordBatch.isTransactional(all, at) || RecordBatch.isControl(all, at)))
                 fault = "a restore takes no batches of transactions";
         if (fault != null) throw new RefusedException(ErrorCode.INVALID_REQUEST, fault);
     }

@@ -30,7 +30,7 @@ final class StoredMessages {
                                 .setOldestMs(extent.oldestMillis())
                                 .setBytes(extent.bytes())
                                 .build()));
-        return cut.build();
+        return cut.putAllDoubtful(survey.doubtful()).build();
     }
 
     static StoredTopics.Order order(RestoreStoredPartitionRequest in) {

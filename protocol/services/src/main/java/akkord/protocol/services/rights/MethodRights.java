@@ -172,6 +172,10 @@ public final class MethodRights {
             row("Backups/ListStoredTopics").needsOnCluster(ALTER),
             row("Backups/CutStoredTopics").needsOnCluster(ALTER),
             row("Backups/RestoreStoredPartition").needsOnCluster(ALTER),
+            row("Backups/ListSnapshots").needsOnCluster(ALTER),
+            row("Backups/ReadSnapshot").needsOnCluster(ALTER),
+            row("Backups/TakeSnapshot").needsOnCluster(ALTER),
+            row("Backups/RestoreLiveQuery").needsOnCluster(ALTER),
             // MQTT. A route or a rule can grant access to any topic, so it needs the right that can also grant any ACL.
             row("Mqtt/SetRoute").needsOnCluster(ALTER),
             row("Mqtt/RemoveRoute").needsOnCluster(ALTER),

@@ -1,8 +1,8 @@
 package akkord.sharding.cli.backup;
 
 import akkord.protocol.grpc.v1.BackupContents;
-import akkord.protocol.grpc.v1.BackupPiece;
 import akkord.protocol.grpc.v1.BackupSecurityFile;
+import akkord.sharding.backup.BackupFiles;
 import akkord.sharding.backup.BackupListener;
 import akkord.sharding.cli.output.ProgressLine;
 import akkord.sharding.cli.output.Quantities;
@@ -11,12 +11,12 @@ import java.io.PrintWriter;
 import java.time.Instant;
 
 /** Prints the progress and summary of a backup or restore. */
-final class BackupOutput implements BackupListener, AutoCloseable {
+public final class BackupOutput implements BackupListener, AutoCloseable {
 
     private final PrintWriter err;
     private final ProgressLine progress;
 
-    BackupOutput(PrintWriter err) {
+    public BackupOutput(PrintWriter err) {
         this.err = err;
         this.progress = new ProgressLine(err, Terminal.isStandardError());
     }
@@ -24,10 +24,7 @@ final class BackupOutput implements BackupListener, AutoCloseable {
     static String summary(BackupContents contents) {
         long bytes = contents.getTopicsList().stream()
                 .flatMap(topic -> topic.getPartitionsList().stream())
-                .mapToLong(partition -> partition.getBytes()
-                        + partition.getEarlierList().stream()
-                                .mapToLong(BackupPiece::getBytes)
-                                .sum())
+                .mapToLong(BackupFiles::bytes)
                 .sum();
         return Quantities.count(contents.getTopicsCount(), "topic") + " (" + Quantities.size(bytes) + ")"
                 + (contents.hasSchemas()

@@ -2,24 +2,23 @@ package akkord.sharding.cli.backup;
 
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupTopic;
-import akkord.protocol.grpc.v1.LostRecords;
 import akkord.protocol.grpc.v1.StoredCut;
 import akkord.protocol.grpc.v1.StoredTopic;
 import akkord.sharding.backup.BackupFolder;
 import akkord.sharding.backup.Restore;
 import akkord.sharding.backup.RestoreFromStore;
 import akkord.sharding.backup.SchemaRestore;
-import akkord.sharding.backup.SecurityBackup;
+import akkord.sharding.backup.StateKind;
+import akkord.sharding.backup.TopicSelection;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.NodeCommand;
-import akkord.sharding.cli.output.Quantities;
-import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.ServerRefusedException;
+import akkord.sharding.snapshot.RemoteSnapshot;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,13 +32,12 @@ import picocli.CommandLine.Parameters;
 /** {@code akkord restore}. */
 @Command(
         name = "restore",
-        description =
-                "Bring the topics, schemas, settings and groups of a backup, or tiered topics from the object store, into a running cluster.",
+        description = "Restore a backup, or another cluster from the object store, into a running cluster.",
         footer = {
             "",
             "The backup is checked first. Its topics must not be there; start their clients",
             "afterwards. Records keep their times, so retention may delete old ones at once.",
-            "The exit code is 1 if the store has lost records; all others are restored.",
+            "The exit code is 1 if data is left out; everything else is restored.",
             "",
             "Examples:",
             "  akkord restore /backups/monday",
@@ -57,9 +55,7 @@ public final class RestoreCommand extends NodeCommand {
     @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "What `akkord backup` wrote.")
     private @Nullable Path folder;
 
-    @Option(
-            names = "--from-store",
-            description = "Restore another cluster's tiered topics from the nodes' object store.")
+    @Option(names = "--from-store", description = "Restore another cluster from the nodes' object store.")
     private boolean fromStore;
 
     @Option(
@@ -99,10 +95,18 @@ public final class RestoreCommand extends NodeCommand {
             description = "Also add the backup's users, ACLs and quotas. Users and quotas that exist are kept.")
     private boolean security;
 
+    @Option(names = "--no-security", description = "With --from-store: leave the users, ACLs and quotas out.")
+    private boolean skipsSecurity;
+
     @Option(
             names = "--no-verify",
             description = "With --from-store: let the store copy the segments without downloading and verifying them.")
     private boolean skipsVerification;
+
+    @Option(
+            names = "--existing-topics",
+            description = "Keep the topics that are here, as after a restore from the store, and restore the rest.")
+    private boolean keepsExisting;
 
     @Option(names = "--dry-run", description = "Check the backup and the cluster; change nothing.")
     private boolean dryRun;
@@ -111,8 +115,8 @@ public final class RestoreCommand extends NodeCommand {
     public Integer call() throws IOException, InterruptedException {
         requireAtLeast("--replication-factor", replicationFactor, 1);
         if (fromStore == (folder != null)) throw misuse("Give either a backup's FOLDER or --from-store.");
-        if (security && (fromStore || !topics.isEmpty()))
-            throw misuse("--security needs a whole backup, without --topic or --from-store.");
+        if (security && (skipsSecurity || !topics.isEmpty()))
+            throw misuse("--security needs a whole backup, without --topic or --no-security.");
         if (folder == null) return restoreFromStore();
         if (!clusterId.isEmpty()) throw misuse("--cluster-id needs --from-store.");
         if (skipsVerification) throw misuse("--no-verify needs --from-store.");
@@ -120,19 +124,20 @@ public final class RestoreCommand extends NodeCommand {
         BackupContents contents = asAsked(files.verified(topics));
         try (AkkordClient node = connection.open();
                 BackupOutput output = new BackupOutput(err())) {
-            Restore restore = new Restore(node, files, contents);
-            SchemaRestore registry = new SchemaRestore(node, files, contents, subject -> isRestored(subject, contents));
-            SecurityBackup users = security && contents.hasSecurity() ? new SecurityBackup(node, files) : null;
+            Restore restore = new Restore(
+                    node,
+                    files,
+                    contents,
+                    options(contents, security, keepsExisting ? Restore.topicsOf(node) : Set.of()));
             restore.check();
             restore.deletions().forEach(output::remark);
-            if (users != null) users.check();
-            if (schemas() != SchemaChoice.NONE) registry.check();
-            if (!dryRun && schemas() != SchemaChoice.NONE) registry.run(System.currentTimeMillis());
             if (!dryRun) restore.run(output);
-            if (!dryRun && users != null) users.restore();
             if (contents.hasSecurity())
                 output.remark("the backup has " + BackupOutput.summary(contents.getSecurity())
                         + (security ? "" : ", which only --security restores"));
+            restore.leftOut().forEach(loss -> out().println("Left out: " + loss + "."));
+            if (!restore.leftOut().isEmpty())
+                throw new CommandFailedException("The backup is restored, without what is named above.");
         }
         out().println((dryRun ? "Would restore " : "Restored ")
                 + BackupOutput.summary(
@@ -148,86 +153,88 @@ public final class RestoreCommand extends NodeCommand {
         return topics.isEmpty() ? SchemaChoice.ALL : SchemaChoice.TOPICS;
     }
 
+    private Restore.Options options(BackupContents contents, boolean withSecurity, Set<String> existing) {
+        return new Restore.Options(
+                schemas() == SchemaChoice.NONE ? null : subject -> isRestored(subject, contents),
+                withSecurity,
+                existing);
+    }
+
     private boolean isRestored(String subject, BackupContents contents) {
         return schemas() == SchemaChoice.ALL
                 || contents.getTopicsList().stream().anyMatch(topic -> subject.startsWith(topic.getName() + "-"));
     }
 
+    /** Restores the tiered topics, and then the snapshot around them. Both are checked before the first change. */
     private int restoreFromStore() throws IOException, InterruptedException {
-        PrintWriter out = out();
-        try (AkkordClient node = connection.open()) {
-            RestoreFromStore restore = new RestoreFromStore(node);
-            List<StoredTopic> stored = restore.check(
-                    restore.find(clusterId, topics).stream().map(this::asAsked).toList());
-            StoredCut cut = restore.cut(stored);
-            List<String> deletions = restore.checkRetention(stored, cut);
-            List<String> losses = new ArrayList<>();
-            for (String unreadable : restore.unreadableFolders())
-                losses.add("the topic in the store's folder " + unreadable + ", which has no readable manifest");
-            if (dryRun) printStored(stored, out);
+        StoreReport report = new StoreReport(out(), dryRun, skipsVerification);
+        try (AkkordClient node = connection.open();
+                BackupOutput output = new BackupOutput(err())) {
+            RestoreFromStore tiers = new RestoreFromStore(node);
+            List<StoredTopic> found = new ArrayList<>(tiers.find(clusterId, topics));
+            RemoteSnapshot snapshot = RemoteSnapshot.inStore(node, tiers.sourceClusterId());
+            BackupContents contents = tiers.hasSnapshot() ? selected(snapshot, found, report) : null;
+            Set<String> existing = new HashSet<>(keepsExisting ? Restore.topicsOf(node) : Set.of());
+            found.removeIf(topic -> existing.contains(topic.getName()) || isInSnapshot(topic, contents));
+            List<StoredTopic> stored =
+                    tiers.check(found.stream().map(this::asAsked).toList());
+            stored.forEach(topic -> existing.add(topic.getName()));
+            StoredCut cut = tiers.cut(stored);
+            report.notes.addAll(tiers.checkRetention(stored, cut));
+            Restore rest = contents == null
+                    ? null
+                    : new Restore(node, snapshot, contents, options(contents, !skipsSecurity, existing));
+            if (rest != null) rest.check();
+            if (dryRun) report.printStored(stored);
             else {
                 if (schemas() != SchemaChoice.NONE) SchemaRestore.skipIds(node, System.currentTimeMillis());
-                List<RestoreFromStore.Result> results;
-                try (BackupOutput output = new BackupOutput(err())) {
-                    results = restore.run(stored, cut, !skipsVerification, output);
-                }
-                printRestored(results, out);
-                results.forEach(result -> addLosses(result, losses));
+                List<RestoreFromStore.Result> results = tiers.run(stored, cut, !skipsVerification, output);
+                output.close();
+                report.printRestored(results);
             }
-            losses.forEach(loss -> out.println("Left out: " + loss + "."));
-            deletions.forEach(deletion -> out.println("Note: " + deletion + "."));
-            String summary = (dryRun ? "Would restore " : "Restored ") + Quantities.count(stored.size(), "topic")
-                    + " of cluster " + stored.get(0).getClusterId();
-            if (!losses.isEmpty())
-                throw new CommandFailedException(
-                        summary + ", without what is named above. A transaction that had records there is incomplete.");
-            out.println(summary + completeness(cut));
+            if (rest != null) restoreSnapshot(rest, output, report);
+            output.close();
+            report.finish(tiers, stored.size(), cut, contents);
         }
         return 0;
     }
 
-    private String completeness(StoredCut cut) {
-        if (cut.getUntilMs() <= 0)
-            return "; a partition has uploaded nothing, so it is not known up to when they are complete.";
-        Instant until = Instant.ofEpochMilli(cut.getUntilMs());
-        return dryRun || skipsVerification
-                ? ", which were uploaded up to " + until + ". The segments were not verified."
-                : ", with every record before " + until + ".";
-    }
-
-    private static void addLosses(RestoreFromStore.Result result, List<String> losses) {
-        String partition = result.topic() + "-" + result.partition();
-        for (LostRecords lost : result.restored().getLostList())
-            losses.add("the offsets " + lost.getStartOffset() + " to " + (lost.getEndOffset() - 1) + " of " + partition
-                    + ": " + lost.getCause());
-        if (result.restored().getLacksManifest())
-            losses.add("any records of " + partition + " from offset "
-                    + result.restored().getEndOffset() + " on: it has no readable manifest");
-    }
-
-    private static void printStored(List<StoredTopic> stored, PrintWriter out) {
-        Table table = new Table("TOPIC", "PARTITIONS", "COMPLETE-UNTIL");
-        for (StoredTopic topic : stored)
-            table.row(
-                    topic.getName(),
-                    topic.getPartitions(),
-                    topic.getCompleteUntilMs() > 0 ? Instant.ofEpochMilli(topic.getCompleteUntilMs()) : "?");
-        table.print(out);
-    }
-
-    private static void printRestored(List<RestoreFromStore.Result> results, PrintWriter out) {
-        Table table = new Table("TOPIC", "PARTITION", "START", "END", "SIZE", "ABORTED");
-        for (RestoreFromStore.Result result : results) {
-            var restored = result.restored();
-            table.row(
-                    result.topic(),
-                    result.partition(),
-                    restored.getStartOffset(),
-                    restored.getEndOffset(),
-                    Quantities.size(restored.getBytes()),
-                    restored.getAbortedTransactions());
+    private void restoreSnapshot(Restore rest, BackupOutput output, StoreReport report) throws InterruptedException {
+        try {
+            if (!dryRun) rest.run(output);
+        } catch (IOException | ServerRefusedException failed) {
+            report.losses.add("a part of the snapshot: " + failed.getMessage()
+                    + " Add --existing-topics to keep the tiered topics");
         }
-        table.print(out);
+        report.losses.addAll(rest.leftOut());
+        report.notes.addAll(rest.deletions());
+    }
+
+    /** The part of the snapshot that is asked for and intact; null if there is none. */
+    private @Nullable BackupContents selected(RemoteSnapshot snapshot, List<StoredTopic> tiered, StoreReport report)
+            throws IOException {
+        BackupContents all = snapshot.manifest().orElse(null);
+        if (all == null) {
+            report.losses.add("everything but the tiered topics: the snapshot has no readable manifest");
+            return null;
+        }
+        Set<String> names = new TreeSet<>(topics);
+        // A tiered topic may be younger than the snapshot.
+        for (StoredTopic topic : tiered)
+            if (all.getTopicsList().stream().noneMatch(known -> known.getName().equals(topic.getName())))
+                names.remove(topic.getName());
+        if (names.isEmpty() && !topics.isEmpty()) return null;
+        return asAsked(snapshot.intact(TopicSelection.of(all, names, "store"), report.losses::add));
+    }
+
+    /** Whether the snapshot's topic of that name counts instead: it is a queue, or has replaced the tiered one. */
+    private static boolean isInSnapshot(StoredTopic tiered, @Nullable BackupContents contents) {
+        return contents != null
+                && contents.getTopicsList().stream()
+                        .anyMatch(topic -> topic.getName().equals(tiered.getName())
+                                && !topic.getKeptElsewhere()
+                                && topic.getLeftOut().isEmpty()
+                                && (!StateKind.isPlain(topic) || contents.getTakenMs() > tiered.getCompleteUntilMs()));
     }
 
     private StoredTopic asAsked(StoredTopic stored) {

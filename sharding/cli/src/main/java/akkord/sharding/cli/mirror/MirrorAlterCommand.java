@@ -27,6 +27,12 @@ final class MirrorAlterCommand extends NodeCommand {
             description = "Ports of the same source. Replaces the client properties too.")
     private @Nullable String servers;
 
+    @Option(
+            names = "--site",
+            paramLabel = "HOST:PORT",
+            description = "gRPC ports of the source, to cover its whole site; needs --from.")
+    private String site = "";
+
     @Option(names = "--client-properties", paramLabel = "FILE", description = "The new properties; needs --from.")
     private @Nullable Path properties;
 
@@ -56,8 +62,11 @@ final class MirrorAlterCommand extends NodeCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (properties != null && servers == null) throw misuse("--client-properties needs --from.");
+        if (!site.isEmpty() && servers == null) throw misuse("--site needs --from.");
         AlterMirrorRequest.Builder request = AlterMirrorRequest.newBuilder();
-        if (servers != null) request.setSource(ClientProperties.source(servers, properties));
+        if (servers != null)
+            request.setSource(
+                    ClientProperties.source(servers, properties).toBuilder().setSite(site));
         if (topics != null) request.setTopics(topics);
         if (groups != null) request.setGroups(groups);
         if (rate != null) request.setMaxBytesPerSecond(rate);

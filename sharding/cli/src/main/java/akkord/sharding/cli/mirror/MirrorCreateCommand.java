@@ -3,8 +3,11 @@ package akkord.sharding.cli.mirror;
 import akkord.protocol.grpc.v1.CreateMirrorRequest;
 import akkord.protocol.grpc.v1.MirrorDescription;
 import akkord.protocol.grpc.v1.MirrorsMethods;
+import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.ServerRefusedException;
+import akkord.sharding.snapshot.SiteFailover;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -35,6 +38,12 @@ final class MirrorCreateCommand extends NodeCommand {
             paramLabel = "HOST:PORT",
             description = "Kafka ports of the source, separated by commas.")
     private String servers = "";
+
+    @Option(
+            names = "--site",
+            paramLabel = "HOST:PORT",
+            description = "gRPC ports of a source that is Akkord: also copy its queues, users and all other state.")
+    private String site = "";
 
     @Option(
             names = "--client-properties",
@@ -87,7 +96,8 @@ final class MirrorCreateCommand extends NodeCommand {
     public Integer call() throws IOException, InterruptedException {
         CreateMirrorRequest request = CreateMirrorRequest.newBuilder()
                 .setName(name)
-                .setSource(ClientProperties.source(servers, properties))
+                .setSource(
+                        ClientProperties.source(servers, properties).toBuilder().setSite(site))
                 .setTopics(topics)
                 .setGroups(groups)
                 .setMaxBytesPerSecond(rate)
@@ -105,7 +115,19 @@ final class MirrorCreateCommand extends NodeCommand {
             if (mirror.getPartitionsCount() == 0)
                 out.println("No topic that the source shows matches yet; new ones will follow.");
             MirrorText.printNotes(mirror.getNotesList(), out);
+            if (!site.isEmpty()) checkSite(client);
         }
         return 0;
+    }
+
+    private void checkSite(AkkordClient client) throws InterruptedException {
+        try {
+            new SiteFailover(client, name).check();
+            out().println("It has a first snapshot of the rest of the site, which `akkord mirror promote` restores.");
+        } catch (IOException | ServerRefusedException failed) {
+            throw new CommandFailedException(
+                    "The mirror copies topics, but a promotion could not restore the rest of the site now: "
+                            + failed.getMessage());
+        }
     }
 }

@@ -66,6 +66,7 @@ final class MirrorDescribeCommand extends ReportCommand {
         if (mirror.getMaxBytesPerSecond() > 0)
             settings.add("at most " + Quantities.size(mirror.getMaxBytesPerSecond()) + "/s");
         if (mirror.getAcls()) settings.add("ACLs follow");
+        if (!mirror.getSite().isEmpty()) settings.add("covers the site at " + mirror.getSite());
         if (!mirror.getSchemaRegistry().isEmpty()) settings.add("schemas follow " + mirror.getSchemaRegistry());
         if (mirror.getSkipLostRecords()) settings.add("skips lost records");
         return settings.toString();

@@ -1,19 +1,28 @@
 package akkord.sharding.cli.mirror;
 
+import akkord.protocol.grpc.v1.DescribeMirrorRequest;
 import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.PromoteMirrorRequest;
 import akkord.protocol.grpc.v1.PromoteMirrorResponse;
+import akkord.sharding.backup.Retries;
+import akkord.sharding.backup.StateKind;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.NodeCommand;
+import akkord.sharding.cli.backup.BackupOutput;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.cli.queue.Millis;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerRefusedException;
+import akkord.sharding.snapshot.SiteFailover;
 import io.grpc.Status;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -52,7 +61,7 @@ final class MirrorPromoteCommand extends NodeCommand {
     private long waitMillis = 600_000;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         PromoteMirrorRequest request = PromoteMirrorRequest.newBuilder()
                 .setName(name)
                 .addAllTopics(topics)
@@ -63,13 +72,15 @@ final class MirrorPromoteCommand extends NodeCommand {
         PromoteMirrorResponse checked = null;
         String shown = "";
         try (AkkordClient client = connection.open()) {
+            SiteFailover site = coversSite(client) ? new SiteFailover(client, name) : null;
+            if (site != null && !isForced) site.check();
             while (true) {
                 PromoteMirrorResponse response = attempt(client, request);
                 missing = Math.max(missing, response.getMissingRecords());
                 String waitingFor = MirrorText.printable(response.getWaitingFor());
                 // The attempt that has checked the source may be an earlier one than the last.
                 if (response.getIsChecked()) checked = response;
-                if (waitingFor.isEmpty()) return report(response, checked == null ? response : checked, missing);
+                if (waitingFor.isEmpty()) return report(response, checked == null ? response : checked, missing, site);
                 if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) > waitMillis)
                     throw new CommandFailedException("The promotion is not complete: it waits for " + waitingFor + ".");
                 if (!waitingFor.equals(shown)) err().println("Waiting for " + waitingFor);
@@ -93,20 +104,49 @@ final class MirrorPromoteCommand extends NodeCommand {
         }
     }
 
-    private int report(PromoteMirrorResponse response, PromoteMirrorResponse checked, long missing) {
+    private boolean coversSite(AkkordClient client) throws IOException, InterruptedException {
+        DescribeMirrorRequest request =
+                DescribeMirrorRequest.newBuilder().setName(name).build();
+        return topics.isEmpty()
+                && !Retries.of(() -> client.call(MirrorsMethods.DESCRIBE, request, MirrorCommand.ANSWER_WITHIN))
+                        .getSite()
+                        .isEmpty();
+    }
+
+    private int report(
+            PromoteMirrorResponse response, PromoteMirrorResponse checked, long missing, @Nullable SiteFailover site)
+            throws IOException, InterruptedException {
         PrintWriter out = out();
         out.println("Promoted " + Quantities.count(response.getTopicsCount(), "topic") + " with "
                 + Quantities.count(response.getPartitions(), "partition") + ".");
         if (isForced)
             out.println("Open transactions are aborted. When the source was last seen, it was "
                     + Quantities.count(missing, "record") + " ahead.");
-        else if (checked.getIsComplete())
-            out.println("Nothing is missing: all records are here, and the offsets of "
-                    + Quantities.count(checked.getGroups(), "group") + ".");
         MirrorText.printNotes(checked.getNotesList(), out);
-        if (checked.getIsChecked() && !checked.getIsComplete())
+        boolean lacksState = site != null && !restore(site);
+        if (lacksState || (checked.getIsChecked() && !checked.getIsComplete()))
             throw new CommandFailedException(
                     "The topics are promoted, but the source may have data that is missing here: keep it until you have read the notes above.");
+        if (site == null && checked.getIsComplete()) {
+            out.println("Nothing is missing from these topics: all records are here, and the offsets of "
+                    + Quantities.count(checked.getGroups(), "group") + ".");
+            out.println(
+                    "Not copied and not checked: share groups, users, quotas, and whatever else the source has outside its topics.");
+        } else if (site != null && !isForced && (checked.getIsComplete() || response.getTopicsCount() == 0))
+            out.println("Nothing is missing. Checked: "
+                    + Stream.of(StateKind.values()).map(StateKind::description).collect(Collectors.joining(", "))
+                    + ".");
         return 0;
+    }
+
+    /** Restores the rest of the site, and returns whether nothing is known to be left out. */
+    private boolean restore(SiteFailover site) throws IOException, InterruptedException {
+        SiteFailover.Result result;
+        try (BackupOutput output = new BackupOutput(err())) {
+            result = isForced ? site.forced(output) : site.planned(output);
+        }
+        out().println("Restored the rest of the site as of " + result.asOf() + ".");
+        result.leftOut().forEach(loss -> out().println("Left out: " + MirrorText.printable(loss) + "."));
+        return result.leftOut().isEmpty();
     }
 }

@@ -16,6 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.JaasContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +90,21 @@ public final class SourceProperties {
             return "Basic " + Base64.getEncoder().encodeToString(user.trim().getBytes(StandardCharsets.UTF_8));
         String token = source.properties().get(REGISTRY_TOKEN);
         return token == null ? null : "Bearer " + token.replaceAll("[^!-~]", "");
+    }
+
+    /** The options of the SASL login among checked properties; empty without SASL. */
+    public static Map<String, String> login(Map<String, String> properties) {
+        Map<String, String> options = new HashMap<>();
+        if (properties
+                .getOrDefault("security.protocol", "")
+                .toUpperCase(Locale.ROOT)
+                .contains("SASL"))
+            JaasContext.loadClientContext(Map.of(JAAS, new Password(properties.get(JAAS))))
+                    .configurationEntries()
+                    .get(0)
+                    .getOptions()
+                    .forEach((name, value) -> options.put(name, String.valueOf(value)));
+        return options;
     }
 
     /** With negative ids, which no broker has. */

@@ -2,7 +2,11 @@ package akkord.protocol.services.sql.live;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.engine.LiveDefinition;
+import akkord.protocol.grpc.engine.LiveStatus;
+import akkord.protocol.grpc.v1.RestoreLiveQueryRequest;
 import akkord.protocol.grpc.v1.SqlColumns;
 import akkord.protocol.grpc.v1.SqlDone;
 import akkord.protocol.grpc.v1.SqlNotice;
@@ -100,6 +104,22 @@ public final class NamedQueries {
         runners.put(thread, runner);
         thread.start();
         return thread::interrupt;
+    }
+
+    /** Adds a query of another cluster with its checkpoint.  */
+    public CompletionStage<?> restore(RestoreLiveQueryRequest query) {
+        return blocking(() -> {
+            LiveDefinition definition = LiveDefinition.parseFrom(query.getDefinition());
+            LiveStatus status = query.getStatus().isEmpty() ? null : LiveStatus.parseFrom(query.getStatus());
+            store.create();
+            LiveStore.Writer writer = store.writerOfDefinitions();
+            if (store.definitions().containsKey(query.getName()))
+                throw new RefusedException(ErrorCode.TOPIC_ALREADY_EXISTS, "the cluster has a live query of that name");
+            writer.put(LiveStore.STATUSES, query.getName(), status);
+            writer.put(LiveStore.DEFINITIONS, query.getName(), definition);
+            writer.commit();
+            return definition;
+        });
     }
 
     public void close() {

@@ -2,10 +2,12 @@ package akkord.sharding.backup;
 
 import akkord.protocol.batch.CopiedBatches;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupPiece;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.sharding.client.ServerAddress;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,42 +18,70 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Copies the batches of partitions into their files, up to the cut. Thread-safe. */
-final class PartitionCopy {
+/** Writes a backup into a folder, with one new file for each partition. Thread-safe. */
+final class FolderDestination implements BackupDestination {
 
-    /**
-     * @param startOffset the log's current start offset
-     * @param bytes empty if there are no more batches, or the log starts after the requested offset
-     */
-    record Batches(ServerAddress node, long startOffset, ByteBuffer bytes) {}
+    private static final int PARTITIONS_AT_A_TIME = 4;
 
-    interface Source {
-        Batches read(BackupTopic topic, BackupPartition partition, long offset)
-                throws IOException, InterruptedException;
-    }
-
-    private final Source source;
     private final BackupFolder folder;
     private final @Nullable EarlierBackup earlier;
     private final BackupListener listener;
     private final Set<String> withCopiedMarkers = new HashSet<>();
 
     /** @param earlier null for a full backup */
-    PartitionCopy(Source source, BackupFolder folder, @Nullable EarlierBackup earlier, BackupListener listener) {
+    FolderDestination(BackupFolder folder, @Nullable EarlierBackup earlier, BackupListener listener) {
         this.earlier = earlier;
-        this.source = source;
+
         this.folder = folder;
         this.listener = listener;
     }
 
-    /** @return the partition for the manifest, once its file is on the disk */
-    BackupPartition copy(BackupTopic topic, BackupPartition cut) throws IOException, InterruptedException {
+    @Override
+    public int batchBytesMax() {
+        return 0;
+    }
+
+    @Override
+    public int partitionsAtATime() {
+        return PARTITIONS_AT_A_TIME;
+    }
+
+    /** Drops the fields that only snapshots need, and that older versions cannot read. */
+    @Override
+    public BackupContents begin(BackupContents cut) throws IOException {
+        folder.create();
+        BackupContents.Builder contents = cut.toBuilder();
+        for (BackupTopic.Builder topic : contents.getTopicsBuilderList())
+            topic.getPartitionsBuilderList()
+                    .forEach(partition -> partition.clearLeaderEpoch().clearLogBytes());
+        return contents.build();
+    }
+
+    @Override
+    public void discard(BackupTopic topic) throws IOException {
+        listener.remark("the topic " + topic.getName() + " was deleted meanwhile, and is left out");
+        folder.deleteFiles(topic);
+    }
+
+    @Override
+    public void write(String name, ByteString bytes) throws IOException {
+        Files.write(folder.file(name), bytes.toByteArray(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+    }
+
+    @Override
+    public void finish(BackupContents contents) throws IOException {
+        folder.finish(contents);
+    }
+
+    @Override
+    public BackupPartition copy(BatchSource source, BackupTopic topic, BackupPartition cut)
+            throws IOException, InterruptedException {
         if (cut.getStartOffset() >= cut.getEndOffset()) return cut;
         BackupPartition.Builder copied = cut.toBuilder();
         if (earlier != null) copied.addAllEarlier(earlier.link(topic, cut, source, folder));
         try (FileChannel file =
                 FileChannel.open(folder.file(topic, cut), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            while (!fill(file, topic, copied)) file.truncate(0);
+            while (!fill(source, file, topic, copied)) file.truncate(0);
             file.force(true);
         }
         if (copied.getStartOffset() > cut.getStartOffset())
@@ -66,7 +96,7 @@ final class PartitionCopy {
      * Returns false if the copy must restart, because the log start moved past it or a compacted partition changed its
      * leader.
      */
-    private boolean fill(FileChannel file, BackupTopic topic, BackupPartition.Builder partition)
+    private boolean fill(BatchSource source, FileChannel file, BackupTopic topic, BackupPartition.Builder partition)
             throws IOException, InterruptedException {
         CRC32C crc = new CRC32C();
         ServerAddress node = null;
@@ -75,7 +105,7 @@ final class PartitionCopy {
                 ? partition.getStartOffset()
                 : partition.getEarlier(pieces - 1).getEndOffset();
         while (offset < partition.getEndOffset()) {
-            Batches read = source.read(topic, partition.build(), offset);
+            BatchSource.Batches read = source.read(topic, partition.build(), offset);
             if (read.startOffset() > offset) {
                 partition.setStartOffset(Math.min(read.startOffset(), partition.getEndOffset()));
                 for (BackupPiece piece : partition.getEarlierList())

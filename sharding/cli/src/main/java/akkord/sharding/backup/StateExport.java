@@ -1,0 +1,118 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.exchange.Topology;
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupSchemas;
+import akkord.protocol.grpc.v1.BackupSecurity;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.BackupVirtualHost;
+import akkord.protocol.grpc.v1.BackupsMethods;
+import akkord.protocol.grpc.v1.BindingDefinition;
+import akkord.protocol.grpc.v1.BindingEnd;
+import akkord.protocol.grpc.v1.ExchangeAdminMethods;
+import akkord.protocol.grpc.v1.ExchangeDefinition;
+import akkord.protocol.grpc.v1.ExportMirrorsRequest;
+import akkord.protocol.grpc.v1.ListVirtualHostsRequest;
+import akkord.protocol.grpc.v1.MirrorsMethods;
+import akkord.protocol.grpc.v1.ReadSecurityRequest;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.ExchangePages;
+import akkord.sharding.client.ServerRefusedException;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The kinds of state that are read after the records, so that a backup has, for example, the schema of each of its records. */
+record StateExport(
+        NodeClients cluster, BackupDestination destination, BackupContents.Builder contents, BackupListener listener) {
+
+    /** Stores the pages of {@code Schemas/Export}, each with its length in front, unless the registry was never used. */
+    void schemas() throws IOException, InterruptedException {
+        BackupSchemas.Builder summary = BackupSchemas.newBuilder();
+        ByteString bytes = unlessUnsupported(() -> SchemaPages.read(node(), summary.clear()))
+                .orElse(ByteString.EMPTY);
+        if (bytes.isEmpty()) return;
+        destination.write(BackupFiles.SCHEMAS, bytes);
+        contents.setSchemas(summary.setBytes(bytes.size()).setCrc32C(BackupFiles.checksum(bytes)));
+    }
+
+    void exchanges() throws IOException, InterruptedException {
+        Set<String> queues = new HashSet<>();
+        Set<String> plain = new HashSet<>();
+        for (BackupTopic topic : contents.getTopicsList())
+            QueueConfig.of(topic.getConfigMap())
+                    .ifPresentOrElse(queue -> queues.add(queue.name()), () -> plain.add(topic.getName()));
+        unlessUnsupported(() -> readHosts(node(), queues, plain)).ifPresent(contents::addAllVirtualHosts);
+    }
+
+    private static List<BackupVirtualHost> readHosts(AkkordClient node, Set<String> queues, Set<String> topics)
+            throws InterruptedException {
+        List<BackupVirtualHost> hosts = new ArrayList<>();
+        for (String name : node.call(ExchangeAdminMethods.LIST_HOSTS, ListVirtualHostsRequest.getDefaultInstance())
+                .getNamesList()) {
+            BackupVirtualHost.Builder host = BackupVirtualHost.newBuilder().setName(name);
+            Set<String> exchanges = new HashSet<>();
+            for (ExchangeDefinition exchange : ExchangePages.exchanges(node, name))
+                if (exchanges.add(exchange.getName()) && !Topology.isPredeclared(exchange.getName()))
+                    host.addExchanges(exchange);
+            Predicate<BindingEnd> isBackedUp = end -> switch (end.getKind()) {
+                case "queue" -> queues.contains(QueueName.in(name, end.getName()));
+                case "topic" -> topics.contains(end.getName());
+                default -> exchanges.contains(end.getName());
+            };
+            for (BindingDefinition binding : ExchangePages.bindings(node, name))
+                if (isBackedUp.test(binding.getSource()) && isBackedUp.test(binding.getDestination()))
+                    host.addBindings(binding);
+            if (!name.equals(QueueName.DEFAULT_HOST) || host.getExchangesCount() + host.getBindingsCount() > 0)
+                hosts.add(host.build());
+        }
+        return hosts;
+    }
+
+    void mirrors() throws IOException, InterruptedException {
+        ByteString bytes = unlessUnsupported(
+                        () -> node().call(MirrorsMethods.EXPORT_MIRRORS, ExportMirrorsRequest.getDefaultInstance())
+                                .toByteString())
+                .orElse(ByteString.EMPTY);
+        if (bytes.isEmpty()) return;
+        destination.write(BackupFiles.MIRRORS, bytes);
+        contents.getMirrorsBuilder().setBytes(bytes.size()).setCrc32C(BackupFiles.checksum(bytes));
+    }
+
+    void security() throws IOException, InterruptedException {
+        BackupSecurity all = unlessUnsupported(
+                        () -> node().call(BackupsMethods.READ_SECURITY, ReadSecurityRequest.getDefaultInstance()))
+                .orElse(null);
+        if (all == null) listener.remark("the cluster runs an older version, so users, ACLs and quotas are left out");
+        if (all == null || all.getSerializedSize() == 0) return;
+        ByteString bytes = all.toByteString();
+        destination.write(BackupFiles.SECURITY, bytes);
+        contents.getSecurityBuilder()
+                .setUsers(all.getUsersCount())
+                .setAcls(all.getAclsCount())
+                .setQuotas(all.getQuotasCount())
+                .setBytes(bytes.size())
+                .setCrc32C(BackupFiles.checksum(bytes));
+    }
+
+    private AkkordClient node() throws InterruptedException {
+        return cluster.running().get(0);
+    }
+
+    /** Empty if the node or the cluster's feature level is too old to have such state. */
+    private static <T> Optional<T> unlessUnsupported(Retries.Step<T> read) throws IOException, InterruptedException {
+        try {
+            return Optional.of(Retries.of(read));
+        } catch (ServerRefusedException refused) {
+            if (Retries.isUnsupported(refused)) return Optional.empty();
+            throw refused;
+        }
+    }
+}

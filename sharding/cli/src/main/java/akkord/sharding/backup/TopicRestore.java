@@ -1,0 +1,275 @@
+package akkord.sharding.backup;
+
+import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.config.SchemaValidation;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
+import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupPartition;
+import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.protocol.grpc.v1.CreateTopicRequest;
+import akkord.protocol.grpc.v1.DescribeFeaturesRequest;
+import akkord.protocol.grpc.v1.DescribeTopicRequest;
+import akkord.protocol.grpc.v1.FeaturesMethods;
+import akkord.protocol.grpc.v1.StoredExtent;
+import akkord.protocol.grpc.v1.TopicsMethods;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.queue.QueueConfig;
+import akkord.sharding.client.AkkordClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** Creates the topics of a backup and fills them, also those that store queues and MQTT's state. */
+final class TopicRestore implements StateKind.Import {
+
+    /**
+     * A topic's settings during the restore. They make it accept and keep every record unchanged, even under limits set
+     * after the record was written.
+     */
+    private static final Map<String, String> WHILE_FILLED = Map.of(
+            "cleanup.policy", "delete",
+            "retention.ms", "-1",
+            "retention.bytes", "-1",
+            "akkord.topic.retention.bytes", "-1",
+            "max.message.bytes", Integer.toString(Integer.MAX_VALUE),
+            "max.decompressed.message.bytes", Integer.toString(Integer.MAX_VALUE),
+            "message.timestamp.type", "CreateTime",
+            "message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE),
+            "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
+
+    private static final int PARTITIONS_AT_A_TIME = 4;
+
+    private final RestoreJob job;
+    private final AkkordClient node;
+    private final BackupFiles folder;
+
+    /** With only the topics to create. */
+    private final BackupContents contents;
+
+    private final Map<String, TopicId> newIds;
+    private final List<String> created = new ArrayList<>();
+    private final List<String> deletions = new ArrayList<>();
+
+    TopicRestore(RestoreJob job) {
+        this.job = job;
+        this.node = job.node;
+        this.folder = job.files;
+        this.newIds = job.newIds;
+        BackupContents.Builder toCreate = job.contents.toBuilder().clearTopics();
+        for (BackupTopic topic : job.contents.getTopicsList())
+            if (!topic.getInternal() && !job.isExisting(topic))
+                toCreate.addTopics(
+                        topic.getKeptElsewhere() || !topic.getLeftOut().isEmpty() ? withoutRecords(topic) : topic);
+        this.contents = toCreate.build();
+    }
+
+    /** Lets each partition begin at its former end, and notes the loss. */
+    private BackupTopic withoutRecords(BackupTopic topic) {
+        if (topic.getPartitionsList().stream()
+                .anyMatch(partition -> partition.getStartOffset() < partition.getEndOffset()))
+            job.leftOut.add("the records of " + topic.getName() + ": "
+                    + (topic.getKeptElsewhere() ? "none was copied yet" : topic.getLeftOut()));
+        BackupTopic.Builder empty = topic.toBuilder();
+        empty.getPartitionsBuilderList().forEach(partition -> partition.setStartOffset(partition.getEndOffset()));
+        return empty.build();
+    }
+
+    List<String> created() {
+        return created;
+    }
+
+    @Override
+    public void check() throws IOException, InterruptedException {
+        Set<String> present = Restore.topicsOf(node);
+        RestoredRetention retention = new RestoredRetention(node);
+        List<String> taken = contents.getTopicsList().stream()
+                .map(BackupTopic::getName)
+                .filter(present::contains)
+                .toList();
+        List<String> unfinished = new ArrayList<>();
+        for (String topic : taken) if (isBeingFilled(topic)) unfinished.add(topic);
+        if (!unfinished.isEmpty())
+            throw new BackupException(
+                    "A restore of " + Restore.named(unfinished)
+                            + " has not finished, so records and settings may be missing: unless it still runs, delete what it has made and run it again.");
+        if (!taken.isEmpty())
+            throw new BackupException(
+                    "The cluster has " + Restore.named(taken)
+                            + " already: a restore replaces no topic. Delete what is to be replaced, or choose others with --topic.");
+        for (BackupTopic topic : contents.getTopicsList())
+            node.call(
+                    TopicsMethods.CREATE, creation(topic).setValidateOnly(true).build());
+
+        // The restored settings of all nodes then decide, as they did before.
+        if (present.isEmpty()
+                && contents.getConfigMap().keySet().stream().anyMatch(name -> name.startsWith("log.retention.")))
+            return;
+        for (BackupTopic topic : contents.getTopicsList())
+            if (!BackedUpQueues.isQueue(topic))
+                retention
+                        .check(
+                                topic.getName(),
+                                RestoredRetention.known(topic.getConfigMap(), topic.getInheritedMap()),
+                                extent(topic))
+                        .ifPresent(deletions::add);
+    }
+
+    private StoredExtent extent(BackupTopic topic) throws IOException {
+        StoredExtent.Builder extent = StoredExtent.newBuilder().setOldestMs(Long.MAX_VALUE);
+        for (BackupPartition partition : topic.getPartitionsList()) {
+            long bytes = BackupFiles.bytes(partition);
+            long millis = RecordBatch.NO_TIMESTAMP;
+            try (BatchFile file = folder.batches(topic, partition)) {
+                while (millis < 0 && file.hasNext()) millis = RecordBatch.maxTimestamp(file.next(), 0);
+            }
+            if (millis >= 0) extent.setOldestMs(Math.min(extent.getOldestMs(), millis));
+            extent.setBytes(Math.max(extent.getBytes(), bytes));
+        }
+        return extent.build();
+    }
+
+    /** After {@link #check}: the restored records that retention will delete. */
+    List<String> deletions() {
+        return deletions;
+    }
+
+    /** Detects a topic of an unfinished restore. A killed restore leaves no trace except the temporary settings. */
+    private boolean isBeingFilled(String topic) throws InterruptedException {
+        DescribeTopicRequest request =
+                DescribeTopicRequest.newBuilder().setName(topic).build();
+        return node.call(TopicsMethods.DESCRIBE, request).getTopic().getConfigList().stream()
+                .filter(entry -> entry.getSource().equals("topic"))
+                .map(entry -> Map.entry(entry.getName(), entry.getValue()))
+                .toList()
+                .containsAll(WHILE_FILLED.entrySet());
+    }
+
+    @Override
+    public void restore() throws IOException, InterruptedException {
+        new ExistingTopics(job).adopt();
+        for (BackupTopic topic : contents.getTopicsList()) {
+            String id = node.call(TopicsMethods.CREATE, whileFilled(topic))
+                    .getTopic()
+                    .getId();
+            created.add(topic.getName());
+            newIds.put(topic.getName(), TopicId.parse(id));
+        }
+        fill(job.listener);
+        for (BackupTopic topic : contents.getTopicsList())
+            if (!BackedUpQueues.isQueue(topic) && !MqttStateRestore.isState(topic)) configure(topic);
+    }
+
+    /** Turns the filled topics of queues into queues, and binds them. */
+    void startQueues() throws IOException, InterruptedException {
+        for (BackupTopic queue :
+                BackedUpQueues.inStartOrder(contents.getTopicsList(), contents.getVirtualHostsList())) {
+            configure(queue);
+            job.exchanges.bindQueue(queue);
+        }
+    }
+
+    /** Nodes begin to serve MQTT when its state topic is compacted, and then need the other topics and the queues. */
+    void startMqtt() throws IOException, InterruptedException {
+        for (BackupTopic topic : contents.getTopicsList()) if (MqttStateRestore.isState(topic)) configure(topic);
+    }
+
+    /** Without schema validation, which records from before it was set may fail. */
+    private static CreateTopicRequest whileFilled(BackupTopic topic) {
+        CreateTopicRequest.Builder creation = creation(topic).putAllConfig(WHILE_FILLED);
+        SchemaValidation.SETTINGS.forEach(creation::removeConfig);
+        // a queue is filled as a plain topic, so that its messages keep their timestamps
+        creation.removeConfig(QueueConfig.KEY);
+        return creation.build();
+    }
+
+    private static CreateTopicRequest.Builder creation(BackupTopic topic) {
+        return CreateTopicRequest.newBuilder()
+                .setName(topic.getName())
+                .setPartitions(topic.getPartitionsCount())
+                .setReplicationFactor(topic.getReplicationFactor())
+                .putAllConfig(topic.getConfigMap());
+    }
+
+    private void fill(BackupListener listener) throws IOException, InterruptedException {
+
+        boolean keepsOffsets = Feature.COPIED_BATCHES.isAllowedAt(
+                node.call(FeaturesMethods.DESCRIBE, DescribeFeaturesRequest.getDefaultInstance())
+                        .getLevel());
+        Set<String> renumbered = new TreeSet<>();
+        try (RecordReplay replay =
+                new RecordReplay(node, keepsOffsets ? new BatchUpload(node) : null, newIds, folder, listener)) {
+            List<BackupTopic> kept = contents.getTopicsList().stream()
+                    .filter(topic -> keepsOffsets && !BackedUpQueues.isQueue(topic) && !MqttStateRestore.isState(topic))
+                    .toList();
+            fillAtFormerOffsets(kept, new BatchUpload(node), listener);
+            MqttStateRestore mqtt = null;
+            for (BackupTopic topic : contents.getTopicsList())
+                if (MqttStateRestore.isState(topic)) {
+                    mqtt = new MqttStateRestore(job.contents, newIds, job::translation);
+                    mqtt.read(replay, topic);
+                }
+            for (BackupTopic topic : contents.getTopicsList()) {
+                if (MqttStateRestore.isState(topic) || keepsOffsets && !BackedUpQueues.isQueue(topic)) continue;
+                for (BackupPartition partition : topic.getPartitionsList()) {
+                    OffsetTranslation offsets = job.translation(topic.getName(), partition.getPartition());
+                    replay.write(topic, partition, offsets);
+                    if (!keepsOffsets && offsets.records() != partition.getEndOffset()) renumbered.add(topic.getName());
+                }
+            }
+            if (mqtt != null) mqtt.write(replay);
+            replay.finish();
+        }
+        if (!renumbered.isEmpty())
+            listener.remark(
+                    "the records of " + Restore.named(renumbered)
+                            + " have new offsets, because the cluster is below feature level 4: those of groups are translated, those kept elsewhere are not");
+    }
+
+    private void fillAtFormerOffsets(List<BackupTopic> topics, BatchUpload upload, BackupListener listener)
+            throws IOException, InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(PARTITIONS_AT_A_TIME);
+        try {
+            List<Future<Boolean>> writes = new ArrayList<>();
+            for (BackupTopic topic : topics)
+                for (BackupPartition partition : topic.getPartitionsList()) {
+                    job.translation(topic.getName(), partition.getPartition()).keepOffsets(partition.getEndOffset());
+                    BatchReplay replay = new BatchReplay(
+                            upload, listener, topic, partition, String.valueOf(newIds.get(topic.getName())));
+                    writes.add(threads.submit(() -> {
+                        if (topic.getMirrored() && contents.hasMirrors()) replay.keepTransactions();
+                        replay.write(folder, node);
+                        return true;
+                    }));
+                }
+            for (Future<Boolean> write : writes) write.get();
+        } catch (ExecutionException failed) {
+            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+            throw new BackupException(String.valueOf(cause.getMessage()), cause);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private void configure(BackupTopic topic) throws IOException, InterruptedException {
+        Map<String, String> settings = BackedUpQueues.isQueue(topic)
+                ? topic.getConfigMap()
+                : Retries.of(() -> new RestoredRetention(node)).settings(topic.getConfigMap(), topic.getInheritedMap());
+        AlterTopicConfigRequest own = AlterTopicConfigRequest.newBuilder()
+                .setName(topic.getName())
+                .putAllSet(settings)
+                .addAllRemove(WHILE_FILLED.keySet().stream()
+                        .filter(name -> !settings.containsKey(name))
+                        .toList())
+                .build();
+        Retries.of(() -> node.call(TopicsMethods.ALTER_CONFIG, own));
+    }
+}
