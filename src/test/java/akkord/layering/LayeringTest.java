@@ -63,7 +63,7 @@ class LayeringTest {
     private static final Pattern CLOCKS = Pattern.compile(
             "java\\.lang\\.System\\.(currentTimeMillis|nanoTime)|java\\.time\\.(Clock\\.|\\w+\\.now)|.*\\.SteadyTime\\.|.*\\.Stages\\.(?!cause)");
 
-    private static final JavaClasses OURS = new ClassFileImporter()
+    static final JavaClasses OURS = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages(
                     "akkord.protocol", "akkord.persistence", "akkord.actors", "akkord.sharding", "akkord.client");

@@ -35,6 +35,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -254,6 +255,29 @@ class BackupTest {
         node.run("topic", "delete", "expiring").succeeded();
         node.run("restore", folder.toString()).succeeded();
         assertThat(cluster.values("expiring")).containsExactly("c".repeat(200));
+    }
+
+    @Test
+    @Tag("faults")
+    void aBackupBeginsAgainWhenARestartedNodeHasLostItsHold() throws Exception {
+        try (RunningNode restarted = RunningNode.of(1, folder.resolve("node"), "-Dakkord.backup.read-bytes-max=1")
+                        .restart();
+                AkkordClient client = new AkkordClient(ServerAddress.parse(restarted.server()), PATIENCE)) {
+            try (ClusterContents own = new ClusterContents(restarted.kafkaServer());
+                    KafkaProducer<String, String> producer = own.producer()) {
+                own.create("latest", 1, Map.of("cleanup.policy", "compact"));
+                for (String key : List.of("a", "b"))
+                    producer.send(new ProducerRecord<>("latest", key, key)).get();
+            }
+            List<String> remarks = new ArrayList<>();
+            BackupFolder files = new BackupFolder(folder.resolve("backup"));
+
+            new Backup(files, listener(remarks, () -> restarted.kill9().restart())).take(client, client::at, Set.of());
+
+            assertThat(remarks).singleElement().asString().contains("begins again");
+            assertThat(files.verified(Set.of()).getTopics(0).getPartitions(0).getEndOffset())
+                    .isEqualTo(2);
+        }
     }
 
     @Test

@@ -72,7 +72,7 @@ class MirrorMakerTest {
                     .all()
                     .get();
 
-            Process mirror = mirror(a, b);
+            Process mirror = mirror(folder, SETTINGS.formatted(a.kafkaServer(), b.kafkaServer()));
             try {
                 Eventually.holds(
                         "the group's offset is translated; logs are in " + folder,
@@ -106,9 +106,8 @@ class MirrorMakerTest {
         }
     }
 
-    private Process mirror(RunningNode from, RunningNode to) throws IOException {
-        Path settings = Files.writeString(
-                folder.resolve("mm2.properties"), SETTINGS.formatted(from.kafkaServer(), to.kafkaServer()));
+    static Process mirror(Path folder, String properties) throws IOException {
+        Path settings = Files.writeString(folder.resolve("mm2.properties"), properties);
         return new ProcessBuilder(
                         ClientProcess.javaCommand(),
                         "-Xmx256m",

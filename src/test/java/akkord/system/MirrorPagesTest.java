@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,8 +110,42 @@ class MirrorPagesTest {
 
             assertThat(target.values("orders")).containsExactly("read", "unread", "the first order here");
             mirrorWithScramAndWithACertificate(kafka, source, target, login);
+            moveBack(source, target, store);
             assertThat(node.timesLogged("-secret") + node.timesLogged("PRIVATE KEY"))
                     .isZero();
+        }
+    }
+
+    /** The page's file, with Kafka's login, one replica, and shorter intervals. */
+    private void moveBack(MirroredCluster kafka, MirroredCluster akkord, Path store) throws Exception {
+        kafka.admin.deleteTopics(List.of("orders")).all().get();
+        akkord.commit("billing", "orders", new OffsetAndMetadata(3));
+        List<String> lines = new ArrayList<>(List.of(
+                blocks("moving-from-kafka.md", "properties")
+                        .get(1)
+                        .replace("akkord.example.org:9092", akkord.servers)
+                        .replace("kafka.example.org:9093", kafka.servers),
+                "kafka.offset.flush.interval.ms=500",
+                "kafka.plugin.discovery=service_load",
+                "offset.storage.partitions=1",
+                "status.storage.partitions=1"));
+        admin(store).forEach((name, value) -> lines.add("kafka." + name + "=" + value));
+        for (String task : List.of("sync.group.offsets", "emit.checkpoints", "refresh.groups"))
+            lines.add(task + ".interval.seconds=1");
+        for (String topics : List.of(
+                "",
+                "checkpoints.topic.",
+                "heartbeats.topic.",
+                "offset-syncs.topic.",
+                "offset.storage.",
+                "status.storage.",
+                "config.storage.")) lines.add(topics + "replication.factor=1");
+        Process mirrorMaker = MirrorMakerTest.mirror(folder, String.join("\n", lines));
+        try {
+            kafka.awaitCommitted("billing", "orders", 3);
+            assertThat(kafka.read("orders")).hasSize(3).isEqualTo(akkord.read("orders"));
+        } finally {
+            mirrorMaker.destroyForcibly().waitFor();
         }
     }
 
@@ -222,6 +257,8 @@ class MirrorPagesTest {
                     westNode.server()));
             east.create("orders", 1, 1, Map.of());
             east.write("orders", "one", "two");
+            eastNode.run("queue", "create", "jobs").succeeded();
+            east.write("jobs", "a job");
             east.commit("billing", "orders", new OffsetAndMetadata(1));
             run(steps.get(0)).succeeded();
             west.awaitCopyOf(east, "orders");
@@ -232,6 +269,8 @@ class MirrorPagesTest {
             westNode.restart();
 
             run(steps.get(1)).succeeded();
+            assertThat(west.values("jobs")).containsExactly("a job");
+            westNode.run("queue", "delete", "jobs").succeeded();
             west.write("orders", "three", "four");
             west.commit("billing", "orders", new OffsetAndMetadata(4));
             eastNode.restart();

@@ -1,8 +1,13 @@
 package akkord.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akkord.persistence.store.Content;
+import akkord.persistence.store.FolderStore;
+import akkord.persistence.store.ObjectStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +40,7 @@ class StoreRestoreTest {
     private RunningNode start(String name, String... more) throws IOException {
         List<String> options = new ArrayList<>(TieredTopic.quickly());
         options.add("-Dakkord.store.folder=" + Files.createDirectories(folder.resolve("store")));
+        options.replaceAll(option -> option.replace("snapshot-interval=0", "snapshot-interval=500ms"));
         options.addAll(List.of(more));
         return RunningNode.start(folder.resolve(name), options.toArray(String[]::new));
     }
@@ -50,11 +57,20 @@ class StoreRestoreTest {
     @Test
     void wholeTransactionsAndInheritedRetentionComeBackAndLostRecordsAreNamed() throws Exception {
         String oldId;
-        try (RunningNode node = start("lost", "-Dbroker.log.retention.ms=-1");
+        try (RunningNode node = start(
+                        "lost",
+                        "-Dbroker.log.retention.ms=-1",
+                        "-Dakkord.store.sample-interval=100ms",
+                        "-Dakkord.store.snapshot-size-max=100kB");
                 MirroredCluster lost = new MirroredCluster(node.kafkaServer(), Map.of())) {
             for (String topic : List.of("quiet", "ledger", "old")) lost.create(topic, 1, 1, TIERED);
             oldId = new TieredTopic(lost.servers, lost.admin, "old").id();
             lost.write("quiet", "waits");
+            for (String topic : List.of("small", "large", "damaged")) lost.create(topic, 1, 1, Map.of());
+            lost.write("small", "kept");
+            lost.write("large", LARGE);
+            lost.write("damaged", "to be damaged");
+            lost.commit("readers", "quiet", new OffsetAndMetadata(1));
             try (var producer = lost.producer(Map.of("transactional.id", "ledger"))) {
                 producer.initTransactions();
                 for (int number = 0; number < 5; number++) {
@@ -84,9 +100,22 @@ class StoreRestoreTest {
                                 objects("progress", ".report").get(0))
                         .equals(written));
             }
+            node.run("backup", folder.resolve("backup").toString(), "--topic=large,small")
+                    .succeeded();
+            Path deleted = objects(oldId, ".log").get(1);
+            Files.delete(deleted);
+            Eventually.holds(
+                    "the background check to miss the object",
+                    TieredTopic.PATIENCE,
+                    () -> node.timesLogged(deleted.getFileName() + " is missing") > 0);
+            Eventually.holds("a snapshot that began after the writes", TieredTopic.PATIENCE, () -> Files.readString(
+                            objects("snapshot", "manifest").get(0), StandardCharsets.ISO_8859_1)
+                    .contains("readers"));
             node.kill9();
         }
-        Files.delete(objects(oldId, ".log").get(1));
+        for (Path piece : objects("records-", ""))
+            if (Files.readString(piece, StandardCharsets.ISO_8859_1).contains("to be damaged"))
+                Files.writeString(piece, "damage");
 
         try (RunningNode node = start("new");
                 MirroredCluster restored = new MirroredCluster(node.kafkaServer(), Map.of())) {
@@ -97,20 +126,40 @@ class StoreRestoreTest {
             ran.refused("without what is named above");
             assertThat(ran.out())
                     .contains("Left out: the offsets 1 to 1 of old-0")
+                    .contains(
+                            "the offsets 0 to 0 of quiet-0, which were not copied yet",
+                            "the records of large: it is not tiered",
+                            "the offsets 0 to 0 of damaged-0")
                     .doesNotContain("every record");
+            assertThat(restored.values("small")).containsExactly("kept");
+            assertThat(restored.committed("readers", "quiet").offset()).isZero();
+            node.run("topic", "delete", "large").succeeded();
+            node.run("restore", folder.resolve("backup").toString(), "--existing-topics")
+                    .succeeded();
+            assertThat(restored.values("large")).hasSize(1);
             assertThat(restored.values("ledger")).filteredOn("credit"::equals).hasSize(5);
             assertThat(restored.read("old"))
                     .extracting(MirroredCluster.Line::key)
                     .containsExactly("0", "2");
-            ConfigResource old = new ConfigResource(ConfigResource.Type.TOPIC, "old");
-            assertThat(restored.admin
-                            .describeConfigs(List.of(old))
-                            .all()
-                            .get()
-                            .get(old)
-                            .get("retention.ms")
-                            .value())
-                    .isEqualTo("-1");
+            try (ClusterContents contents = new ClusterContents(node.kafkaServer())) {
+                for (String topic : List.of("old", "small", "large"))
+                    assertThat(contents.config(ConfigResource.Type.TOPIC, topic))
+                            .containsEntry("retention.ms", "-1");
+            }
         }
+    }
+
+    @Test
+    void nothingIsWrittenIntoTheMountPointOfAnUnmountedStore() throws IOException {
+        ObjectStore store = new FolderStore(folder, "");
+        SmallDisk disk = SmallDisk.at(folder, 1);
+        try (disk) {
+            store.put("cluster/claims/1", Content.of(new byte[0]));
+            store.expect("cluster/claims/");
+        }
+
+        assertThatThrownBy(() -> store.put("cluster/topic/0.log", Content.of(new byte[1])))
+                .hasMessageContaining("is its file system mounted?");
+        assertThat(folder).isEmptyDirectory();
     }
 }

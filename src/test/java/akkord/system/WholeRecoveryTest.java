@@ -103,6 +103,7 @@ class WholeRecoveryTest {
             cluster.others(first).forEach(RunningNode::awaitReady);
             run(standby, "mirror", "create", "site", "--from", first.kafkaServer(), "--site", first.server());
             run(first, "mirror", "create", "upstream", "--from", upstream.kafkaServer());
+            standby.run("queue", "create", "billing").refused("stands by for another site");
             fillThroughKafka(source);
             new LevelThreeData(source).write();
             new LevelFourData(first, doors, source, "").write();

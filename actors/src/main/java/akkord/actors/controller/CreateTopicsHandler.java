@@ -64,6 +64,7 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
     private final class Request {
         private final ControllerState state;
         private final Set<String> repeated;
+        private final boolean validatesOnly;
         private final Map<String, String> namesByCollisionKey = new HashMap<>();
         private final ReplicaPlacement placement;
         private final PartitionBudget budget;
@@ -71,6 +72,7 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
 
         Request(ControllerState state, CreateTopics command) {
             this.state = state;
+            this.validatesOnly = command.validateOnly();
             this.repeated = Outcomes.repeated(
                     command.topics().stream().map(NewTopic::name).toList());
             if (command.topics().stream().anyMatch(topic -> TopicName.canCollide(topic.name())))
@@ -110,6 +112,7 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                     .withReplicasWanted(topic.replicasWanted());
             if (!PartitionBudget.isExempt(image, partitions.size()))
                 budget.takeMemory(new MetadataSize().addTopic(image));
+            if (!validatesOnly) MirrorHandlers.checkNotOfSite(state, image);
             namesByCollisionKey.put(TopicName.collisionKey(topic.name()), topic.name());
             created.add(image);
             return image;

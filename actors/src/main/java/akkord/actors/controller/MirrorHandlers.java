@@ -15,6 +15,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.MirroredTopic.Phase;
@@ -94,6 +95,21 @@ final class MirrorHandlers {
             command.steps().forEach(steps::take);
             return steps.event();
         });
+    }
+
+    /**
+     * Refuses new queues and MQTT's state while the cluster stands by for a site. Clients that fail over early would otherwise create
+     * empty ones in the way of the site's. The promotion itself creates them as plain topics.
+     */
+    static void checkNotOfSite(ControllerState state, TopicImage topic) {
+        if (topic.internal()
+                || !(InternalTopics.includes(topic) || topic.config().containsKey(TopicSettings.QUEUE_KEY))) return;
+        for (MirrorImage mirror : state.mirrors().values())
+            if (mirror.coversSite())
+                throw refuse(
+                        ErrorCode.POLICY_VIOLATION,
+                        "this cluster stands by for another site, and gets its queues and MQTT's state from `akkord mirror promote "
+                                + mirror.name() + "`");
     }
 
     private static MirrorImage existing(ControllerState state, String name) {

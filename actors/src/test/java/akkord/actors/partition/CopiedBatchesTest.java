@@ -138,6 +138,32 @@ class CopiedBatchesTest {
     }
 
     @Test
+    void aMarkerKeepsWhatIdentifiesItsTransactionAtTheSource() throws IOException {
+        try (PartitionFixture node = new PartitionFixture(data, Durability.PAGE_CACHE).leading()) {
+            ByteBuffer ofAkkord = MarkerBatch.create(1, (short) 3, 41, true, 1, 0, MarkerBatch.NONE);
+            ByteBuffer withRaisedEpoch =
+                    MarkerBatch.create(2, (short) 4, 9, true, 1, MarkerBatch.NONE, MarkerBatch.NONE);
+            appended(copy(
+                    node,
+                    1,
+                    0,
+                    0,
+                    0,
+                    inTransaction(0, 1),
+                    inTransaction(1, 2),
+                    inTransaction(2, 3),
+                    at(3, ofAkkord),
+                    at(4, withRaisedEpoch),
+                    marker(5, 3, true)));
+
+            assertThat(MarkerBatch.number(read(node, 3), 0)).isEqualTo((1 << 29) + 41);
+            assertThat(MarkerBatch.number(read(node, 4), 0)).isEqualTo((1 << 29) + 4);
+            assertThat(CopiedBatches.isSharedNumber(MarkerBatch.number(read(node, 5), 0)))
+                    .isFalse();
+        }
+    }
+
+    @Test
     void aMarkerThatKafkasCleanerHasRewrittenStillAbortsItsTransaction() throws IOException {
         try (PartitionFixture node = new PartitionFixture(data, Durability.PAGE_CACHE).leading()) {
             ByteBuffer abort = withDeleteHorizon(marker(1, 1, false));

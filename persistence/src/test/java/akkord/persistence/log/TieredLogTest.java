@@ -547,6 +547,24 @@ class TieredLogTest {
         uploadWithManifest(twin, 1, 200);
 
         assertThat(abortedByRestore()).containsExactly(4, 1);
+        assertThat(restore(store).survey(List.of(KEY.topicFolder())).doubtful()).containsOnlyKeys(producerId);
+    }
+
+    @Test
+    void mirroredMarkersWithSharedNumbersStayTogetherHoweverFarApartTheyWereWritten() throws IOException {
+        long producerId = CopiedBatches.producerId(7);
+        int shared = 1 << 29;
+        transact(twin, producerId, shared, 100);
+        transact(log, producerId, shared, 5_000);
+        twin.roll();
+        transact(twin, producerId, shared + 1, 5_001);
+        transact(log, producerId, shared + 1, 5_001);
+        log.roll();
+        uploadWithManifest(log, 0, 6_000);
+        uploadWithManifest(twin, 1, 200);
+
+        assertThat(abortedByRestore()).containsExactly(1, 0);
+        assertThat(restore(store).survey(List.of(KEY.topicFolder())).doubtful()).isEmpty();
     }
 
     @Test

@@ -6,16 +6,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The requests that a bucket gets, against a small server on the loopback address. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -35,13 +49,17 @@ class S3StoreTest {
     }
 
     private ObjectStore store(String settings, HttpHandler handler) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        return store(
+                HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0), "http://127.0.0.1", settings, handler);
+    }
+
+    private ObjectStore store(HttpServer server, String host, String settings, HttpHandler handler) throws IOException {
         server.createContext("/", handler);
         server.start();
         open.add(() -> server.stop(0));
         ObjectStore store = StoreSettings.from(ConfigFactory.parseString(
-                                "akkord.store { bucket = b, region = us-east-1, access-key-id = a, secret-access-key = s, endpoint = \"http://127.0.0.1:"
-                                        + server.getAddress().getPort() + "\", " + settings + " }")
+                                "akkord.store { bucket = b, region = us-east-1, access-key-id = a, secret-access-key = s, endpoint = \""
+                                        + host + ":" + server.getAddress().getPort() + "\", " + settings + " }")
                         .withFallback(ConfigFactory.defaultReference()))
                 .open();
         open.add(store);
@@ -93,5 +111,74 @@ class S3StoreTest {
         assertThat(requests)
                 .containsExactly(
                         "PUT /b/claim", "PUT /b/claim", "DELETE /b/claim?versionId=v1", "DELETE /b/claim?versionId=v2");
+    }
+
+    @Test
+    void anUploadThatTheStoreStopsReadingFailsOverTlsToo(@TempDir Path folder) throws Exception {
+        SSLContext tls = selfSigned(folder.resolve("keys.p12"));
+        SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
+        HttpsURLConnection.setDefaultSSLSocketFactory(tls.getSocketFactory());
+        open.add(() -> HttpsURLConnection.setDefaultSSLSocketFactory(usual));
+        HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(tls));
+        ObjectStore store = store(server, "https://127.0.0.1", "timeout = 3 s", neverRead -> requests.add("PUT"));
+
+        assertThatThrownBy(() -> store.put("segment.log", Content.of(new byte[24 << 20])))
+                .isInstanceOf(StoreException.class);
+        assertThat(requests).isNotEmpty();
+    }
+
+    private static SSLContext selfSigned(Path file) throws Exception {
+        String keytool =
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+        new ProcessBuilder(
+                        keytool,
+                        "-genkeypair",
+                        "-keyalg",
+                        "EC",
+                        "-dname",
+                        "CN=store",
+                        "-ext",
+                        "san=ip:127.0.0.1",
+                        "-keystore",
+                        file.toString(),
+                        "-storepass",
+                        "changeit")
+                .start()
+                .waitFor();
+        KeyStore store = KeyStore.getInstance(file.toFile(), "changeit".toCharArray());
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+        keys.init(store, "changeit".toCharArray());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        return tls;
+    }
+
+    /** The server is also the proxy for the bucket's host, so that name is never resolved. */
+    @Test
+    void aVirtualHostedBucketIsNamedInTheHostInsteadOfThePath() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        ProxySelector usual = ProxySelector.getDefault();
+        open.add(() -> ProxySelector.setDefault(usual));
+        ProxySelector.setDefault(new ProxySelector() {
+            @Override
+            public List<Proxy> select(URI uri) {
+                return List.of(
+                        "b.localhost".equals(uri.getHost())
+                                ? new Proxy(Proxy.Type.HTTP, server.getAddress())
+                                : Proxy.NO_PROXY);
+            }
+
+            @Override
+            public void connectFailed(URI uri, SocketAddress proxy, IOException failure) {}
+        });
+
+        store(server, "http://localhost", "virtual-hosted = true", this::answerAsVersionedBucket)
+                .put("0.log", Content.of(new byte[1]));
+
+        assertThat(requests)
+                .containsExactly("PUT http://b.localhost:" + server.getAddress().getPort() + "/0.log");
     }
 }

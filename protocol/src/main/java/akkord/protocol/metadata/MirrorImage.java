@@ -29,6 +29,9 @@ public record MirrorImage(
         String schemaRegistry,
         List<Long> copiedAcls) {
 
+    /** The property of a source that names its gRPC ports, if the mirror covers its whole site. */
+    public static final String SITE_PROPERTY = "akkord.site";
+
     public enum State {
         RUNNING,
         PAUSED,
@@ -56,6 +59,11 @@ public record MirrorImage(
 
     public MirrorImage {
         copiedAcls = List.copyOf(copiedAcls);
+    }
+
+    /** Whether a promotion has still to restore the rest of the source's site here. */
+    public boolean coversSite() {
+        return source.properties().containsKey(SITE_PROPERTY);
     }
 
     public MirrorImage withState(State next) {

@@ -21,11 +21,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Takes one backup: finds a consistent cut, copies the records up to it, and writes the manifest. */
 public final class Backup {
+
+    private static final int ATTEMPTS = 3;
 
     private final BackupFolder folder;
     private final @Nullable BackupFolder since;
@@ -53,9 +56,25 @@ public final class Backup {
         EarlierBackup earlier = since == null ? null : new EarlierBackup(since);
         FolderDestination destination = new FolderDestination(folder, earlier, listener);
         try (NodeClients cluster = new NodeClients(node, connect)) {
-            BackupContents contents = take(cluster, topics, destination, listener);
+            BackupContents contents = takeAgainIfHoldIsLost(cluster, topics, destination);
             remarkOnMirrors(cluster, destination.topicsWithCopiedMarkers());
             return contents;
+        }
+    }
+
+    /** A node that has started since the cut has no hold on its compaction, and refuses to read compacted topics. Those are copied first. */
+    private BackupContents takeAgainIfHoldIsLost(NodeClients cluster, Set<String> topics, FolderDestination destination)
+            throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return take(cluster, topics, destination, listener);
+            } catch (BackupException failed) {
+                boolean isHoldLost = failed.getCause() instanceof ServerRefusedException refused
+                        && refused.code() == Status.Code.FAILED_PRECONDITION;
+                if (!isHoldLost || attempt == ATTEMPTS) throw failed;
+                listener.remark("a node may have compacted since the backup began, so it begins again");
+                folder.deleteRecords();
+            }
         }
     }
 
@@ -133,6 +152,7 @@ public final class Backup {
             return copied;
         } finally {
             threads.shutdownNow();
+            threads.awaitTermination(1, TimeUnit.MINUTES);
         }
     }
 

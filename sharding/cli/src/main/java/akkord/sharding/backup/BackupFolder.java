@@ -98,6 +98,14 @@ public final class BackupFolder implements BackupFiles {
         return new BatchFile(files(topic, partition));
     }
 
+    /** Undoes {@link #create} and all writes since. */
+    void deleteRecords() throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path.resolve(RECORDS))) {
+            for (Path file : files) Files.delete(file);
+        }
+        Files.delete(path.resolve(RECORDS));
+    }
+
     void deleteFiles(BackupTopic topic) throws IOException {
         try (DirectoryStream<Path> files =
                 Files.newDirectoryStream(path.resolve(RECORDS), TopicId.parse(topic.getId()) + "-*")) {

@@ -14,6 +14,7 @@ import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,7 +58,7 @@ final class ConsistentCut {
     private BackupContents attempt(Set<String> topics) throws IOException, InterruptedException {
         List<AkkordClient> nodes = cluster.running();
         // a dry run wakes the coordinators and finds missing topics before any transaction is held up
-        unfinished(nodes);
+        awaitEarlierCommits(nodes);
         contents(nodes, topics);
 
         long deadline = System.nanoTime() + SETTLE_AT_MOST.toNanos();
@@ -93,6 +94,16 @@ final class ConsistentCut {
             ListUnfinishedResponse unfinished = unfinished(nodes);
             if (unfinished.getCommittingCount() == 0) return unfinished.getOpenMap();
             pause(deadline, "the commit of " + unfinished.getCommitting(0) + " does not reach all its partitions.");
+        }
+    }
+
+    /** Finds a commit that is stuck without any hold, which would delay all other transactions in every attempt. */
+    private static void awaitEarlierCommits(List<AkkordClient> nodes) throws InterruptedException {
+        Set<String> earlier = new HashSet<>(unfinished(nodes).getCommittingList());
+        long deadline = System.nanoTime() + SETTLE_AT_MOST.toNanos();
+        while (!earlier.isEmpty()) {
+            pause(deadline, "the commit of " + earlier.iterator().next() + " does not reach all its partitions.");
+            earlier.retainAll(Set.copyOf(unfinished(nodes).getCommittingList()));
         }
     }
 

@@ -73,7 +73,7 @@ public final class NodeSnapshots implements RecoveryCalls, Reporter, AutoCloseab
     private synchronized void reconcileSites() {
         if (threads.isShutdown()) return;
         Set<SiteSnapshot> wanted = context.metadata().image().mirrors().values().stream()
-                .filter(this::mayCoverSite)
+                .filter(MirrorImage::coversSite)
                 .map(this::site)
                 .collect(Collectors.toSet());
         sites.forEach((site, periodic) -> {
@@ -85,15 +85,6 @@ public final class NodeSnapshots implements RecoveryCalls, Reporter, AutoCloseab
                 sites.computeIfAbsent(site, SiteSnapshot::periodic)
                         .start(context.config().getDuration("akkord.mirror.site-interval"));
         deleteOthers(wanted.stream().map(SiteSnapshot::folderName).collect(Collectors.toSet()));
-    }
-
-    /** A node that cannot decrypt a mirror's properties keeps the snapshot that it has. */
-    private boolean mayCoverSite(MirrorImage mirror) {
-        try {
-            return context.mirrors().site(mirror).isPresent();
-        } catch (IOException undecryptable) {
-            return Files.exists(sitesFolder().resolve(site(mirror).folderName()));
-        }
     }
 
     private Path sitesFolder() {

@@ -4,7 +4,6 @@ import akkord.persistence.store.FolderStore;
 import akkord.protocol.grpc.v1.DescribeFeaturesRequest;
 import akkord.protocol.grpc.v1.FeaturesMethods;
 import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.NodeStatus;
@@ -42,13 +41,19 @@ record SiteSnapshot(SnapshotContext context, String mirror, String sourceCluster
         return new StoredFiles(new FolderStore(context.dataFolder(), FOLDER + "/"), folderName() + "/", () -> {});
     }
 
-    /** The mirror copies all plain topics but those whose names begin with two underscores. */
+    /** The mirror may have begun to copy a topic before it covered the site. */
+    private boolean isMirrored(String topic) {
+        return !MirroredSite.isInSnapshot(topic)
+                || context.metadata()
+                        .image()
+                        .topic(topic)
+                        .filter(here -> here.isOfMirror(mirror))
+                        .isPresent();
+    }
+
     PeriodicSnapshot periodic() {
         SnapshotWriter.Rules rules = new SnapshotWriter.Rules(
-                sourceClusterId,
-                topic -> !InternalTopics.mayInclude(topic.getName()),
-                Long.MAX_VALUE,
-                Duration.ofMinutes(1));
+                sourceClusterId, topic -> isMirrored(topic.getName()), Long.MAX_VALUE, Duration.ofMinutes(1));
         return new PeriodicSnapshot(
                 new SnapshotWriter(files(), rules),
                 this,

@@ -79,8 +79,8 @@ final class MirrorAdmin {
 
     /** Leaves the login out if the cluster has no secret, because anybody could then decrypt it. */
     private ExportedMirror exported(MirrorImage mirror) {
-        MirrorImage.Source bare =
-                MirroredSite.with(new MirrorImage.Source(mirror.source().servers(), Map.of()), context.site(mirror));
+        MirrorImage.Source bare = MirroredSite.with(
+                new MirrorImage.Source(mirror.source().servers(), Map.of()), MirroredSite.of(mirror.source()));
         boolean hasLogin = !context.logins()
                 .decrypted(mirror.source(), context.metadata().image().clusterId())
                 .equals(Optional.of(bare));
@@ -127,7 +127,7 @@ final class MirrorAdmin {
                 .setSkipLostRecords(mirror.skipsLostRecords())
                 .setAcls(mirror.copiesAcls())
                 .setSchemaRegistry(mirror.schemaRegistry())
-                .setSite(context.site(mirror))
+                .setSite(MirroredSite.of(mirror.source()))
                 .addAllPartitions(measured.getPartitionsList())
                 .addAllPromotedTopics(context.topicsOf(name, MirroredTopic.Phase.PROMOTED).stream()
                         .map(TopicImage::name)

@@ -79,13 +79,6 @@ public record MirrorContext(
                                 + " second line, or give the login again with `akkord mirror alter`"));
     }
 
-    /** The servers of the mirror's site; empty if it has none, or if this node cannot decrypt them. */
-    String site(MirrorImage mirror) {
-        return logins.decrypted(mirror.source(), metadata.image().clusterId())
-                .map(MirroredSite::of)
-                .orElse("");
-    }
-
     /** The mirror as the journal should have it. */
     MirrorImage encrypted(MirrorImage mirror) {
         MetadataImage image = metadata.image();

@@ -26,7 +26,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class MirrorLogins {
 
-    /** The only property of an encrypted source: the nonce and the cipher text, in Base64. */
+    /** The property of an encrypted source: the nonce and the cipher text, in Base64. */
     private static final String ENCRYPTED = "akkord.encrypted";
 
     private static final String PURPOSE = "key of the logins of mirrors";
@@ -75,8 +75,12 @@ public final class MirrorLogins {
                             .putAllProperties(plain.properties())
                             .build()
                             .toByteArray());
-            return new MirrorImage.Source(
-                    plain.servers(), Map.of(ENCRYPTED, Base64.getEncoder().encodeToString(Bytes.concat(nonce, text))));
+            // The site is no secret. Connections use only its encrypted copy.
+            return MirroredSite.with(
+                    new MirrorImage.Source(
+                            plain.servers(),
+                            Map.of(ENCRYPTED, Base64.getEncoder().encodeToString(Bytes.concat(nonce, text)))),
+                    MirroredSite.of(plain));
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("every JDK has AES-GCM", missing);
         }

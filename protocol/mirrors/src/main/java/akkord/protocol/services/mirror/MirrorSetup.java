@@ -175,9 +175,9 @@ final class MirrorSetup {
             target.update(in.getName(), mirror -> mirror.withSource(plain));
         }
         MirrorImage present = context.mirror(in.getName());
-        MirrorImage.Source way = in.hasSource() ? source(in.getSource(), context.site(present)) : null;
+        MirrorImage.Source way = in.hasSource() ? source(in.getSource(), MirroredSite.of(present.source())) : null;
         checkCoversAll(
-                way == null ? context.site(present) : MirroredSite.of(way),
+                way == null ? MirroredSite.of(present.source()) : MirroredSite.of(way),
                 in.hasTopics() ? in.getTopics() : present.topics(),
                 in.hasGroups() ? in.getGroups() : present.groups());
         if (way != null)

@@ -1,9 +1,11 @@
 package akkord.protocol.services.mirror;
 
+import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.services.mirror.source.SourceProperties;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * The way to the gRPC ports of a source whose whole site a mirror covers. Their addresses are stored among the mirror's encrypted
@@ -14,19 +16,24 @@ import java.util.Map;
  */
 public record MirroredSite(String servers, Map<String, String> properties) {
 
-    private static final String PROPERTY = "akkord.site";
+    private static final Pattern TOTALS = Pattern.compile(".*-totals-[0-9a-f]{8}");
+
+    /** Whether the snapshot has a plain topic's records, instead of the mirror. A live query's totals must be as old as its checkpoint. */
+    public static boolean isInSnapshot(String topic) {
+        return InternalTopics.mayInclude(topic) || TOTALS.matcher(topic).matches();
+    }
 
     /** The site's servers; empty if the mirror covers no site. */
-    static String of(MirrorImage.Source decrypted) {
-        return decrypted.properties().getOrDefault(PROPERTY, "");
+    static String of(MirrorImage.Source source) {
+        return source.properties().getOrDefault(MirrorImage.SITE_PROPERTY, "");
     }
 
     /** @param servers empty for no site */
-    static MirrorImage.Source with(MirrorImage.Source decrypted, String servers) {
-        Map<String, String> properties = new HashMap<>(decrypted.properties());
-        if (servers.isEmpty()) properties.remove(PROPERTY);
-        else properties.put(PROPERTY, servers);
-        return new MirrorImage.Source(decrypted.servers(), properties);
+    static MirrorImage.Source with(MirrorImage.Source source, String servers) {
+        Map<String, String> properties = new HashMap<>(source.properties());
+        if (servers.isEmpty()) properties.remove(MirrorImage.SITE_PROPERTY);
+        else properties.put(MirrorImage.SITE_PROPERTY, servers);
+        return new MirrorImage.Source(source.servers(), properties);
     }
 
     /** The options {@code username} and {@code password}; empty without SASL. */

@@ -86,12 +86,13 @@ final class TopicSync {
                         "topic " + name + ": " + (result == null ? "the source tells no settings" : result.problem()));
             else compare(Objects.requireNonNull(metadata.topics().get(name)), own, image, followed);
         }
-        if (!context.site(mirror).isEmpty()) ofSite.clear();
+        if (mirror.coversSite()) ofSite.clear();
     }
 
     /** Akkord's own topics, and those of Kafka and its tools, begin with two underscores. A pattern that spells those out asks for such topics. */
     private static boolean isInternal(SourceTopic topic, MirrorImage mirror) {
         if (topic.internal() || NODES_OWN.contains(topic.name())) return true;
+        if (mirror.coversSite()) return MirroredSite.isInSnapshot(topic.name());
         return topic.name().startsWith("__") && !mirror.topics().contains("__");
     }
 
