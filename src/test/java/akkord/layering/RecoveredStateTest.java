@@ -8,6 +8,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.security.SecurityImage;
 import akkord.sharding.backup.StateKind;
 import com.tngtech.archunit.core.domain.JavaClass;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ class RecoveredStateTest {
                     .anyMatch(call -> call.getTargetOwner().getSimpleName().equals("PersistenceId")
                             && call.getName().startsWith("of"))) stored.add(type.getSimpleName());
         for (RecordComponent part : MetadataImage.class.getRecordComponents()) stored.add("image." + part.getName());
-        for (RecordComponent part : SecurityImage.class.getRecordComponents()) stored.add("security." + part.getName());
+        for (var part : SecurityImage.class.getDeclaredFields()) if (!Modifier.isStatic(part.getModifiers())) stored.add("security." + part.getName());
         for (var constant : TopicName.class.getFields())
             if (constant.get(null) instanceof String name && InternalTopics.mayInclude(name)) stored.add(name);
 

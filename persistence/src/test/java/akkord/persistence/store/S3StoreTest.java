@@ -121,7 +121,7 @@ class S3StoreTest {
         open.add(() -> HttpsURLConnection.setDefaultSSLSocketFactory(usual));
         HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
-        ObjectStore store = store(server, "https://127.0.0.1", "timeout = 3 s", neverRead -> requests.add("PUT"));
+        ObjectStore store = store(server, "https://127.0.0.1", "timeout = 2 s", neverRead -> requests.add("PUT"));
 
         assertThatThrownBy(() -> store.put("segment.log", Content.of(new byte[24 << 20])))
                 .isInstanceOf(StoreException.class);
@@ -166,7 +166,7 @@ class S3StoreTest {
             @Override
             public List<Proxy> select(URI uri) {
                 return List.of(
-                        "b.localhost".equals(uri.getHost())
+                        String.valueOf(uri.getHost()).endsWith(".localhost")
                                 ? new Proxy(Proxy.Type.HTTP, server.getAddress())
                                 : Proxy.NO_PROXY);
             }
@@ -175,10 +175,10 @@ class S3StoreTest {
             public void connectFailed(URI uri, SocketAddress proxy, IOException failure) {}
         });
 
-        store(server, "http://localhost", "virtual-hosted = true", this::answerAsVersionedBucket)
+        store(server, "http://store.localhost", "virtual-hosted = true", this::answerAsVersionedBucket)
                 .put("0.log", Content.of(new byte[1]));
 
         assertThat(requests)
-                .containsExactly("PUT http://b.localhost:" + server.getAddress().getPort() + "/0.log");
+                .containsExactly("PUT http://b.store.localhost:" + server.getAddress().getPort() + "/0.log");
     }
 }
