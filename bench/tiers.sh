@@ -24,7 +24,7 @@ tiers() {
   for ((round = 1; round <= ROUNDS; round++)); do
     say "tiers: round $round of $ROUNDS"
     rm -rf "$WORK/store" && mkdir "$WORK/store"
-    store="${TIER_STORE:--Dakkord.store.folder=$WORK/store} -Dakkord.store.prefix=bench-$$-$round/"
+    store="${TIER_STORE:--Dakkord.store.folder=$WORK/store} -Dakkord.store.prefix=bench-$$-$round/ -Dakkord.store.snapshot-interval=0"
     # The cache is smaller than the history, so that each read of it downloads.
     AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} $store -Dakkord.store.cache-size=256MiB -Dakkord.store.check-interval=1s" \
       start_broker akkord

@@ -61,7 +61,8 @@ class RecoveredStateTest {
                     .anyMatch(call -> call.getTargetOwner().getSimpleName().equals("PersistenceId")
                             && call.getName().startsWith("of"))) stored.add(type.getSimpleName());
         for (RecordComponent part : MetadataImage.class.getRecordComponents()) stored.add("image." + part.getName());
-        for (var part : SecurityImage.class.getDeclaredFields()) if (!Modifier.isStatic(part.getModifiers())) stored.add("security." + part.getName());
+        for (var part : SecurityImage.class.getDeclaredFields())
+            if (!Modifier.isStatic(part.getModifiers())) stored.add("security." + part.getName());
         for (var constant : TopicName.class.getFields())
             if (constant.get(null) instanceof String name && InternalTopics.mayInclude(name)) stored.add(name);
 

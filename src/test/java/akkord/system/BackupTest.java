@@ -272,7 +272,10 @@ class BackupTest {
             List<String> remarks = new ArrayList<>();
             BackupFolder files = new BackupFolder(folder.resolve("backup"));
 
-            new Backup(files, listener(remarks, () -> restarted.kill9().restart())).take(client, client::at, Set.of());
+            new Backup(files, listener(remarks, () -> {
+                        if (remarks.isEmpty()) restarted.kill9().restart();
+                    }))
+                    .take(client, client::at, Set.of());
 
             assertThat(remarks).singleElement().asString().contains("begins again");
             assertThat(files.verified(Set.of()).getTopics(0).getPartitions(0).getEndOffset())

@@ -179,6 +179,7 @@ class S3StoreTest {
                 .put("0.log", Content.of(new byte[1]));
 
         assertThat(requests)
-                .containsExactly("PUT http://b.store.localhost:" + server.getAddress().getPort() + "/0.log");
+                .containsExactly(
+                        "PUT http://b.store.localhost:" + server.getAddress().getPort() + "/0.log");
     }
 }

@@ -96,7 +96,9 @@ final class TopicRestore implements StateKind.Import {
                 .filter(present::contains)
                 .toList();
         List<String> unfinished = new ArrayList<>();
-        for (String topic : taken) if (isBeingFilled(topic)) unfinished.add(topic);
+        for (BackupTopic topic : job.contents.getTopicsList())
+            if (!topic.getInternal() && present.contains(topic.getName()) && isBeingFilled(topic.getName()))
+                unfinished.add(topic.getName());
         if (!unfinished.isEmpty())
             throw new BackupException(
                     "A restore of " + Restore.named(unfinished)
