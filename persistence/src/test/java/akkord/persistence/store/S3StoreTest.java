@@ -175,11 +175,15 @@ class S3StoreTest {
             public void connectFailed(URI uri, SocketAddress proxy, IOException failure) {}
         });
 
-        store(server, "http://store.localhost", "virtual-hosted = true", this::answerAsVersionedBucket)
+        store(
+                        server,
+                        "http://store.localhost",
+                        "virtual-hosted = true, bucket = records",
+                        this::answerAsVersionedBucket)
                 .put("0.log", Content.of(new byte[1]));
 
         assertThat(requests)
-                .containsExactly(
-                        "PUT http://b.store.localhost:" + server.getAddress().getPort() + "/0.log");
+                .containsExactly("PUT http://records.store.localhost:"
+                        + server.getAddress().getPort() + "/0.log");
     }
 }
