@@ -3,6 +3,7 @@ package akkord.sharding.backup;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.sharding.backup.cluster.BatchSource;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 

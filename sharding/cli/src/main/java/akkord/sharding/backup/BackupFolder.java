@@ -7,6 +7,8 @@ import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupPiece;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.sharding.backup.cluster.BackupException;
+import akkord.sharding.backup.cluster.TopicSelection;
 import com.google.protobuf.TextFormat;
 import java.io.IOException;
 import java.io.InputStream;

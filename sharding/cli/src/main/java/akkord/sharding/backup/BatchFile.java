@@ -1,6 +1,7 @@
 package akkord.sharding.backup;
 
 import akkord.protocol.batch.RecordBatch;
+import akkord.sharding.backup.cluster.BackupException;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -6,6 +6,8 @@ import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
 import akkord.protocol.grpc.v1.RestoreBatchesRequest;
 import akkord.protocol.grpc.v1.TopicsMethods;
+import akkord.sharding.backup.cluster.BatchUpload;
+import akkord.sharding.backup.cluster.Retries;
 import akkord.sharding.client.AkkordClient;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;

@@ -4,6 +4,7 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupPiece;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.sharding.backup.cluster.BatchSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -12,6 +12,7 @@ import akkord.protocol.grpc.v1.ExchangeAdminMethods;
 import akkord.protocol.grpc.v1.ExchangeDefinition;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
+import akkord.sharding.backup.cluster.Retries;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupPiece;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.sharding.backup.cluster.BatchSource;
 import akkord.sharding.client.ServerAddress;
 import com.google.protobuf.ByteString;
 import java.io.IOException;

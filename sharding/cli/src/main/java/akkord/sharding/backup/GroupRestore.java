@@ -7,6 +7,8 @@ import akkord.protocol.grpc.v1.GroupSummary;
 import akkord.protocol.grpc.v1.GroupsMethods;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.share.SubscriptionGroups;
+import akkord.sharding.backup.cluster.BackupException;
+import akkord.sharding.backup.cluster.Retries;
 import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.util.HashMap;

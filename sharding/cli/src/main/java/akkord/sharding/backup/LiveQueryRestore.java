@@ -11,6 +11,7 @@ import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.RestoreLiveQueryRequest;
+import akkord.sharding.backup.cluster.Retries;
 import akkord.sharding.client.ServerRefusedException;
 import com.google.protobuf.ByteString;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import akkord.protocol.grpc.v1.ExportedMirror;
 import akkord.protocol.grpc.v1.ListMirrorsRequest;
 import akkord.protocol.grpc.v1.MirrorSummary;
 import akkord.protocol.grpc.v1.MirrorsMethods;
+import akkord.sharding.backup.cluster.BackupException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -39,7 +40,7 @@ final class MirrorRestore implements StateKind.Import {
             job.node.call(MirrorsMethods.IMPORT_MIRROR, mirror);
             job.listener.remark("mirror " + name + " is paused, and its topics are read-only: "
                     + (mirror.getLacksLogin() ? "give it its login with `akkord mirror alter`, and " : "")
-                    + "resume it, or promote it with --force");
+                    + "resume it, or promote it with --force, which may leave its last transactions incomplete");
         }
     }
 

@@ -14,6 +14,8 @@ import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.RestoreBatchesRequest;
+import akkord.sharding.backup.cluster.BackupException;
+import akkord.sharding.backup.cluster.BatchUpload;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ProduceStream;
 import com.google.protobuf.ByteString;

@@ -4,6 +4,7 @@ import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.ListTopicsRequest;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.grpc.v1.TopicsMethods;
+import akkord.sharding.backup.cluster.BackupException;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerRefusedException;
 import java.io.IOException;

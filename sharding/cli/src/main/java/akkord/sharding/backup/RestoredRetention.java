@@ -3,6 +3,7 @@ package akkord.sharding.backup;
 import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
 import akkord.protocol.grpc.v1.StoredExtent;
+import akkord.sharding.backup.cluster.BackupException;
 import akkord.sharding.client.AkkordClient;
 import java.time.Instant;
 import java.util.HashMap;

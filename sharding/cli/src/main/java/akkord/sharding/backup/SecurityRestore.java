@@ -13,6 +13,7 @@ import akkord.protocol.grpc.v1.QuotaDescription;
 import akkord.protocol.grpc.v1.QuotaHolder;
 import akkord.protocol.grpc.v1.SecurityMethods;
 import akkord.protocol.grpc.v1.UserSummary;
+import akkord.sharding.backup.cluster.Retries;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.io.InputStream;

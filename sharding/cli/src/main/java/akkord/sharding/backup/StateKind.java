@@ -4,6 +4,7 @@ import akkord.protocol.config.TopicName;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
+import akkord.sharding.backup.cluster.ConsistentCut;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

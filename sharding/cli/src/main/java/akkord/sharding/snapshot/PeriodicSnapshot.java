@@ -4,7 +4,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.sharding.backup.Backup;
 import akkord.sharding.backup.BackupListener;
-import akkord.sharding.backup.NodeClients;
+import akkord.sharding.backup.cluster.NodeClients;
 import akkord.sharding.client.AkkordClient;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.io.IOException;

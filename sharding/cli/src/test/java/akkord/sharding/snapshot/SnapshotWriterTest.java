@@ -7,7 +7,7 @@ import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupTopic;
-import akkord.sharding.backup.BatchSource;
+import akkord.sharding.backup.cluster.BatchSource;
 import akkord.sharding.client.ServerAddress;
 import com.google.protobuf.ByteString;
 import java.io.IOException;

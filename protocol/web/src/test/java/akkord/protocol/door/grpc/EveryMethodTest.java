@@ -180,7 +180,8 @@ class EveryMethodTest {
             String name = method.getKey().replace("akkord.v1.", "");
             if (echoes.contains(name) || name.startsWith("Backups/")) continue;
             // for nodes, and for those who may grant themselves any right
-            if (name.equals("Mirrors/MeasureNode") || name.equals("Mirrors/Promote")) continue;
+            if (Set.of("Mirrors/MeasureNode", "Mirrors/Promote", "Mirrors/ExportMirrors")
+                    .contains(name)) continue;
             Set<String> names = LISTS.contains(name)
                     ? Set.of("name", "transactional_id")
                     : Set.of("topic", "topics", "group", "groups", "failure", "obstacles");

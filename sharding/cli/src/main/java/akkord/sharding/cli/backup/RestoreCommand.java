@@ -9,7 +9,7 @@ import akkord.sharding.backup.Restore;
 import akkord.sharding.backup.RestoreFromStore;
 import akkord.sharding.backup.SchemaRestore;
 import akkord.sharding.backup.StateKind;
-import akkord.sharding.backup.TopicSelection;
+import akkord.sharding.backup.cluster.TopicSelection;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.client.AkkordClient;

@@ -1,4 +1,4 @@
-package akkord.sharding.backup;
+package akkord.sharding.backup.cluster;
 
 import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.HoldRequest;
@@ -16,7 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** The holds on transactions and compaction that one backup has placed on the nodes. Closing releases them. */
-final class NodeHolds implements AutoCloseable {
+public final class NodeHolds implements AutoCloseable {
 
     /** Each node caps the duration at its own limit. */
     private static final int AS_LONG_AS_ALLOWED = Integer.MAX_VALUE;
@@ -27,7 +27,7 @@ final class NodeHolds implements AutoCloseable {
     private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
     private final Set<AkkordClient> held = ConcurrentHashMap.newKeySet();
 
-    String backupId() {
+    public String backupId() {
         return backupId;
     }
 
@@ -52,11 +52,11 @@ final class NodeHolds implements AutoCloseable {
     }
 
     /** Renews the hold on compaction periodically, so that it does not expire. */
-    void keepHoldingCompaction() {
+    public void keepHoldingCompaction() {
         renewals.scheduleWithFixedDelay(this::releaseTransactions, RENEW_SECONDS, RENEW_SECONDS, TimeUnit.SECONDS);
     }
 
-    void releaseAll() {
+    public void releaseAll() {
         renew(0);
         held.clear();
     }

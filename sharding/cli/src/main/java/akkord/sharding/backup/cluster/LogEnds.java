@@ -1,4 +1,4 @@
-package akkord.sharding.backup;
+package akkord.sharding.backup.cluster;
 
 import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.LedLog;
@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Each partition's leader and log end, as reported by the nodes. */
-final class LogEnds {
+public final class LogEnds {
 
-    record Leader(AkkordClient node, LedLog log) {}
+    public record Leader(AkkordClient node, LedLog log) {}
 
     private record Key(String topicId, int partition) {}
 
     private final Map<Key, Leader> leaders = new HashMap<>();
 
-    LogEnds(List<AkkordClient> nodes) throws InterruptedException {
+    public LogEnds(List<AkkordClient> nodes) throws InterruptedException {
         for (AkkordClient node : nodes)
             for (LedLog log : node.call(
                             BackupsMethods.LIST_LOG_ENDS, ListLogEndsRequest.getDefaultInstance(), NodeClients.AT_ONCE)
@@ -30,7 +30,7 @@ final class LogEnds {
         return one.log().getLeaderEpoch() >= other.log().getLeaderEpoch() ? one : other;
     }
 
-    Optional<Leader> of(String topicId, int partition) {
+    public Optional<Leader> of(String topicId, int partition) {
         return Optional.ofNullable(leaders.get(new Key(topicId, partition)));
     }
 }

@@ -1,4 +1,4 @@
-package akkord.sharding.backup;
+package akkord.sharding.backup.cluster;
 
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
@@ -15,7 +15,7 @@ public interface BatchSource {
      */
     record Batches(ServerAddress node, long startOffset, ByteBuffer bytes) {}
 
-    /** A batch exceeds {@link BackupDestination#batchBytesMax}. */
+    /** A batch exceeds the reader's limit. */
     final class TooLargeException extends IOException {
 
         private static final long serialVersionUID = 1L;

@@ -1,4 +1,4 @@
-package akkord.sharding.backup;
+package akkord.sharding.backup.cluster;
 
 import akkord.protocol.time.Backoff;
 import akkord.sharding.client.ServerRefusedException;
@@ -20,10 +20,10 @@ public final class Retries {
     }
 
     /** The step may succeed when it is run again. */
-    static final class NotNowException extends RuntimeException {
+    public static final class NotNowException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        NotNowException(String sentence) {
+        public NotNowException(String sentence) {
             super(sentence);
         }
     }
@@ -48,7 +48,7 @@ public final class Retries {
     }
 
     /** Whether the node or the feature level is too old for the call. Only for calls that cannot conflict. */
-    static boolean isUnsupported(ServerRefusedException refused) {
+    public static boolean isUnsupported(ServerRefusedException refused) {
         return refused.code() == Status.Code.UNIMPLEMENTED || refused.code() == Status.Code.FAILED_PRECONDITION;
     }
 }

@@ -1,4 +1,4 @@
-package akkord.sharding.backup;
+package akkord.sharding.backup.cluster;
 
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupGroup;
@@ -45,7 +45,7 @@ public final class TopicSelection {
     }
 
     /** Replaces the topics of {@code all}, and drops the group offsets of other topics. */
-    static BackupContents withTopics(BackupContents all, List<BackupTopic> topics) {
+    public static BackupContents withTopics(BackupContents all, List<BackupTopic> topics) {
         Map<String, Integer> partitions =
                 topics.stream().collect(Collectors.toMap(BackupTopic::getName, BackupTopic::getPartitionsCount));
         BackupContents.Builder some =

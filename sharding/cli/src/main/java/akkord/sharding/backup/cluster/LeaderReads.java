@@ -1,4 +1,4 @@
-package akkord.sharding.backup;
+package akkord.sharding.backup.cluster;
 
 import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads batches from the current leader of their partition. Thread-safe. */
-final class LeaderReads implements BatchSource {
+public final class LeaderReads implements BatchSource {
 
     private final NodeClients cluster;
     private final String backupId;
@@ -21,7 +21,7 @@ final class LeaderReads implements BatchSource {
     /** The cached leaders; null when they must be requested from the nodes. */
     private volatile @Nullable LogEnds known;
 
-    LeaderReads(NodeClients cluster, String backupId, int batchBytesMax) {
+    public LeaderReads(NodeClients cluster, String backupId, int batchBytesMax) {
         this.batchBytesMax = batchBytesMax;
         this.cluster = cluster;
         this.backupId = backupId;

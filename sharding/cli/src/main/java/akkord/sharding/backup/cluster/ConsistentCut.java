@@ -1,4 +1,4 @@
-package akkord.sharding.backup;
+package akkord.sharding.backup.cluster;
 
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
@@ -9,7 +9,7 @@ import akkord.protocol.grpc.v1.HoldResponse;
 import akkord.protocol.grpc.v1.LedLog;
 import akkord.protocol.grpc.v1.ListUnfinishedRequest;
 import akkord.protocol.grpc.v1.ListUnfinishedResponse;
-import akkord.sharding.backup.Retries.NotNowException;
+import akkord.sharding.backup.cluster.Retries.NotNowException;
 import akkord.sharding.client.AkkordClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * groups or in none. The holds only make that likely: it is verified afterwards, and the cut is retried if the check
  * fails.
  */
-final class ConsistentCut {
+public final class ConsistentCut {
 
     private static final Duration SETTLE_AT_MOST = Duration.ofSeconds(5);
     private static final long POLL_MILLIS = 10;
@@ -34,7 +34,7 @@ final class ConsistentCut {
     private final NodeClients cluster;
     private final NodeHolds holds;
 
-    ConsistentCut(NodeClients cluster, NodeHolds holds) {
+    public ConsistentCut(NodeClients cluster, NodeHolds holds) {
         this.cluster = cluster;
         this.holds = holds;
     }
@@ -44,7 +44,7 @@ final class ConsistentCut {
      *
      * @param topics if empty, all topics
      */
-    BackupContents take(Set<String> topics) throws IOException, InterruptedException {
+    public BackupContents take(Set<String> topics) throws IOException, InterruptedException {
         return Retries.of(() -> {
             try {
                 return attempt(topics);

@@ -1,4 +1,4 @@
-package akkord.sharding.backup;
+package akkord.sharding.backup.cluster;
 
 import akkord.protocol.grpc.v1.BackupSchemas;
 import akkord.protocol.grpc.v1.ExportSchemasRequest;
@@ -12,12 +12,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the pages of {@code Schemas/Export}. */
-final class SchemaPages {
+public final class SchemaPages {
 
     private SchemaPages() {}
 
     /** Returns the pages, each with its length in front, and counts them in the summary. Empty if the registry was never used. */
-    static ByteString read(AkkordClient node, BackupSchemas.Builder summary) throws IOException, InterruptedException {
+    public static ByteString read(AkkordClient node, BackupSchemas.Builder summary)
+            throws IOException, InterruptedException {
         ByteString.Output out = ByteString.newOutput();
         boolean hasSettings = false;
         try (AnswerStream<ExportSchemasRequest, ExportSchemasResponse> pages =
@@ -33,7 +34,7 @@ final class SchemaPages {
     }
 
     /** Gives up on a frozen node, so that the export is retried at another. */
-    static @Nullable ExportSchemasResponse next(AnswerStream<?, ExportSchemasResponse> pages)
+    public static @Nullable ExportSchemasResponse next(AnswerStream<?, ExportSchemasResponse> pages)
             throws InterruptedException {
         if (!pages.awaitNext(Duration.ofMinutes(1).toNanos()))
             throw new Retries.NotNowException("the node has sent no schemas for a minute");

@@ -1,4 +1,4 @@
-package akkord.sharding.backup;
+package akkord.sharding.backup.cluster;
 
 import akkord.protocol.grpc.v1.BackupsMethods;
 import akkord.protocol.grpc.v1.RestoreBatchesRequest;
@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Appends batches at given offsets through {@code Backups/RestoreBatches}. Thread-safe. */
-final class BatchUpload {
+public final class BatchUpload {
 
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(45);
 
     private final AkkordClient node;
 
-    BatchUpload(AkkordClient node) {
+    public BatchUpload(AkkordClient node) {
         this.node = node;
     }
 
     /** Returns when the batches are committed. @param request with all its batches, of any size */
-    void send(RestoreBatchesRequest request) throws IOException, InterruptedException {
+    public void send(RestoreBatchesRequest request) throws IOException, InterruptedException {
         AtomicBoolean isRetry = new AtomicBoolean();
         Retries.of(() -> attempt(request.toBuilder().setRetry(isRetry.getAndSet(true))));
     }
