@@ -1,5 +1,10 @@
 package akkord.system.limits;
 
+import java.net.InetAddress;
+import java.net.SocketException;
+import java.net.Socket;
+import java.net.URI;
+import java.io.IOException;
 import static akkord.system.limits.GoodClients.AMQP_PORT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -257,6 +262,18 @@ class SharedLimitsTest {
         assertThat(held).hasPositiveValue();
     }
 
+@Test
+@Order(6)
+void idleConnectionsOfHttp() throws Exception {
+connectUntilRefused(URI.create("//" + node.server()).getPort(), "GET /topics HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP/1.1 200");
+}
+
+@Test
+@Order(7)
+void idleConnectionsOfStomp() throws Exception {
+connectUntilRefused(GoodClients.STOMP_PORT, "CONNECT\naccept-version:1.2\nhost:/\n\n\0", "CONNECTED");
+}
+
     @Test
     @Order(10)
     void durableQueuesWithAMessageEachAndThenTopicsAndPartitions() throws Exception {
@@ -473,6 +490,24 @@ class SharedLimitsTest {
         });
     }
 
+/** The careless client has a loopback address of its own, as if it ran on another host. */
+private void connectUntilRefused(int port, String request, String success) throws IOException {
+for (int count = 0; count < 20_000; count++) {
+Socket socket = new Socket("127.0.0.1", port, InetAddress.getByName("127.0.0.2"), 0);
+careless.add(socket);
+socket.setSoTimeout((int) Rabbit.WITHIN.toMillis());
+try {
+socket.getOutputStream().write(request.getBytes(UTF_8));
+if (success.equals(new String(socket.getInputStream().readNBytes(success.length()), UTF_8))) continue;
+} catch (SocketException reset) {
+// also a refusal
+}
+assertThat(count).isGreaterThan(100);
+return;
+}
+throw new AssertionError("no connection was refused");
+}
+
     private Connection rabbit() throws Exception {
         Connection connection = Rabbit.factory(AMQP_PORT).newConnection();
         careless.add(connection::abort);
@@ -507,4 +542,5 @@ class SharedLimitsTest {
         RecordBatch.setCodecAndSize(batch, 0, BatchCompression.SNAPPY.ordinal(), batch.limit());
         return MemoryRecords.readableRecords(batch);
     }
+
 }

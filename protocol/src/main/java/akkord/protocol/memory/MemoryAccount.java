@@ -1,5 +1,6 @@
 package akkord.protocol.memory;
 
+import java.net.InetAddress;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.memory.core.MemoryLedger;
@@ -78,6 +79,14 @@ public final class MemoryAccount implements AutoCloseable {
             return ledger.addUnlessOverdrawn(holder, bytes);
         }
     }
+
+/** As {@link #tryReserve}, for a new connection; see {@link MemoryLedger#tryConnect}. */
+public boolean tryConnect(InetAddress address, long bytes) {
+String host = address.getHostAddress();
+synchronized (ledger) {
+return ledger.tryConnect(holder, host, bytes);
+}
+}
 
     public void add(long bytes) {
         if (bytes == 0) return;

@@ -249,7 +249,7 @@ public final class DoorListener {
             if (isUnbound && connections.isEmpty()) allClosed.complete(null);
         });
         if (isUnbound) refuse(connection, "the node is stopping");
-        else if (!account.tryReserve(heapBytes)) refuse(connection, MemoryAccount.EXHAUSTED);
+        else if (!account.tryConnect(address, heapBytes)) refuse(connection, MemoryAccount.EXHAUSTED);
         else {
             channel.config().setWriteBufferWaterMark(unsent);
             return true;

@@ -1,5 +1,7 @@
 package akkord.protocol.services.query;
 
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.CallerLimit;
 import akka.NotUsed;
 import akka.actor.typed.javadsl.Adapter;
 import akka.grpc.GrpcServiceException;
@@ -29,22 +31,26 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
 /** The gRPC service {@code Query}: searches each partition and merges the results into one stream. */
-public final class QueryService implements Query {
+public final class QueryService {
 
     /** The memory that an unpaged merge may hold for each partition: two records of the default maximum size. */
     private static final long SORTED_PARTITION_BYTES = 2 << 20;
 
     private final QueryContext context;
     private final SpareTime spareTime = new SpareTime();
-    private final Semaphore running;
+    private final CallerLimit running;
 
     public QueryService(QueryContext context) {
         this.context = context;
-        this.running = new Semaphore(context.settings().runningMax());
+        this.running = new CallerLimit(context.settings().runningMax());
     }
 
-    @Override
-    public Source<QueryResponse, NotUsed> query(QueryRequest in) {
+    /** The service as it runs queries for this caller. */
+public Query of(Caller caller) {
+return request -> query(caller, request);
+}
+
+private Source<QueryResponse, NotUsed> query(Caller caller, QueryRequest in) {
         check(in);
         List<TopicPartition> partitions = partitions(in);
         // Fixed here, because pages are read later and must not come from a new topic of the same name.
@@ -66,7 +72,7 @@ public final class QueryService implements Query {
                     .ifPresent(why -> {
                         throw new RefusedException(why);
                     });
-        return counted(together(in, partitions, source));
+        return counted(caller, together(in, partitions, source));
     }
 
     private static void check(QueryRequest in) {
@@ -123,15 +129,15 @@ public final class QueryService implements Query {
         return in.getMaxRecords() <= 0 ? all : FirstRecords.of(all, in.getMaxRecords());
     }
 
-    private Source<QueryResponse, NotUsed> counted(Source<QueryResponse, NotUsed> query) {
+    private Source<QueryResponse, NotUsed> counted(Caller caller, Source<QueryResponse, NotUsed> query) {
         return Source.lazySource(() -> {
-                    if (!running.tryAcquire())
+                    if (!running.tryAcquire(caller))
                         throw new GrpcServiceException(Status.RESOURCE_EXHAUSTED.withDescription("this node runs "
                                 + context.settings().runningMax()
                                 + " queries, as many as it may (akkord.grpc.query.running-max): ask again when one"
                                 + " has ended, or another node"));
                     return query.watchTermination((ignored, ended) -> {
-                        ended.whenComplete((done, failure) -> running.release());
+                        ended.whenComplete((done, failure) -> running.release(caller));
                         return NotUsed.getInstance();
                     });
                 })

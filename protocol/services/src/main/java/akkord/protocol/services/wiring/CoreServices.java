@@ -1,5 +1,7 @@
 package akkord.protocol.services.wiring;
 
+import java.net.InetAddress;
+import akkord.protocol.security.Caller;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.config.GroupConfigs;
@@ -113,7 +115,7 @@ public final class CoreServices implements ServiceModule {
     @Override
     public List<Service<?>> services() {
         RemoteFetch fetch = parts.fetch;
-        Query query = queries(parts.leaders);
+        QueryService query = queries(parts.leaders);
         ProducerService producer = new ProducerService(parts.produce, parts.settings.produce());
         Batches batches = new BatchesService(
                 parts.produce, producer, parts.writing, fetch, context.nodeId(), system.executionContext());
@@ -124,7 +126,7 @@ public final class CoreServices implements ServiceModule {
                 new Service<>(Batches.name, Batches.class, batches),
                 new Service<>(Fetch.name, Fetch.class, new DecodedFetch(fetch)),
                 new Service<>(Payloads.name, Payloads.class, new PayloadsService(context.payloads(system))),
-                new Service<>(Query.name, Query.class, query),
+                Service.<Query>perCaller(Query.name, Query.class, client -> query.of(client.caller())),
                 new Service<>(Topics.name, Topics.class, topics(context.forTopics(parts.settings), parts.creation)),
                 new Service<>(Monitor.name, Monitor.class, monitor),
                 new Service<>(Schemas.name, Schemas.class, parts.schemas),
@@ -138,7 +140,7 @@ public final class CoreServices implements ServiceModule {
                 new Service<>(Balance.name, Balance.class, balance()),
                 new Service<>(Cluster.name, Cluster.class, cluster()),
                 new Service<>(Peers.name, Peers.class, peers),
-                new Service<>(Relay.name, Relay.class, new RelayService(fetch, query, NodeMemory.of(system))));
+                new Service<>(Relay.name, Relay.class, new RelayService(fetch, query.of(Caller.node(InetAddress.getLoopbackAddress())), NodeMemory.of(system))));
     }
 
     @Override
@@ -255,7 +257,7 @@ public final class CoreServices implements ServiceModule {
                 context.groups(), context.shares(), starts, uncommitted, context.metadata(), fetch, settings);
     }
 
-    private Query queries(LeaderReads leaders) {
+    private QueryService queries(LeaderReads leaders) {
         return new QueryService(new QueryContext(
                 context.leaders(),
                 context.metadata(),

@@ -131,7 +131,7 @@ public final class HttpCall {
      * @throws HttpError when the node has reached its limit of open streams
      */
     public HttpResponse events(Source<ServerEvent, ?> events) {
-        return streams.events(events);
+        return streams.events(caller(), events);
     }
 
     /**
@@ -144,6 +144,6 @@ public final class HttpCall {
      * @throws HttpError when the request is no WebSocket upgrade, or the node has reached its limit of open streams
      */
     public HttpResponse socket(Function<byte[], CompletionStage<byte[]>> answer, Source<byte[], ?> unasked) {
-        return streams.socket(request, answer, unasked);
+        return streams.socket(caller(), request, answer, unasked);
     }
 }

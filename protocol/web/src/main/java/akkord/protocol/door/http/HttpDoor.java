@@ -1,5 +1,7 @@
 package akkord.protocol.door.http;
 
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.CallerLimit;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.HttpEntities;
@@ -35,13 +37,14 @@ public final class HttpDoor {
     private final SitePolicy sites;
     private final Bodies bodies;
     private final OpenStreams streams;
-    private final AtomicInteger requests = new AtomicInteger();
+    private final CallerLimit requests;
 
     /** @param routes if several match a request, the first wins */
     public HttpDoor(HttpContext context, List<Route> routes) {
         HttpSettings settings = HttpSettings.from(context.config());
         access = context.access();
         requestsMax = settings.requestsMax();
+requests = new CallerLimit(requestsMax);
         List<Route> all = new ArrayList<>(HealthRoutes.of(context));
         all.add(OpenApi.route(context, () -> all));
         all.addAll(routes);
@@ -66,24 +69,21 @@ public final class HttpDoor {
         if (match.route().isOpen()) return handle(request, match, body, null);
         sites.check(request, match.route().isPage());
         return access.authenticate(request)
-                .thenCompose(client -> counted(request, () -> handle(request, match, body, client)));
+                .thenCompose(client -> counted(client.caller(), request, () -> handle(request, match, body, client)));
     }
 
     /**
      * Counts a request against the limit only after its login, so that failing logins cannot crowd out authenticated
      * users.
      */
-    private CompletionStage<HttpResponse> counted(HttpRequest request, Supplier<CompletionStage<HttpResponse>> work) {
-        return completedFuture(requests.incrementAndGet())
-                .thenAccept(atWork -> checkRoom(request, atWork))
+    private CompletionStage<HttpResponse> counted(Caller caller, HttpRequest request, Supplier<CompletionStage<HttpResponse>> work) {
+        if (!requests.tryAcquire(caller)) throw new HttpError( 503, "this node is at work on " + requestsMax + " requests (akkord.http.requests-max); try again");
+return completedFuture(request).thenAccept(HttpDoor::checkMemory)
                 .thenCompose(admitted -> work.get())
-                .whenComplete((response, failure) -> requests.decrementAndGet());
+                .whenComplete((response, failure) -> requests.release(caller));
     }
 
-    private void checkRoom(HttpRequest request, int atWork) {
-        if (atWork > requestsMax)
-            throw new HttpError(
-                    503, "this node is at work on " + requestsMax + " requests (akkord.http.requests-max); try again");
+    private static void checkMemory(HttpRequest request) {
         if (!Exchange.of(request).map(Exchange::admitClient).orElse(true)) throw Bodies.exhausted();
     }
 

@@ -1,5 +1,7 @@
 package akkord.protocol.door.http;
 
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.CallerLimit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -43,17 +45,18 @@ final class OpenStreams {
     private final HttpSettings settings;
     private final Bodies bodies;
     private final SharedKillSwitch stop = KillSwitches.shared("http-streams");
-    private final AtomicInteger open = new AtomicInteger();
+    private final CallerLimit open;
 
     OpenStreams(HttpSettings settings, Bodies bodies, CompletionStage<?> stopping) {
         this.settings = settings;
         this.bodies = bodies;
+this.open = new CallerLimit(settings.streamsMax());
         stopping.thenRun(stop::shutdown);
     }
 
-    HttpResponse events(Source<ServerEvent, ?> events) {
-        checkRoom(open.get() + 1);
-        Source<ByteString, ?> bytes = counted(events)
+    HttpResponse events(Caller caller, Source<ServerEvent, ?> events) {
+        if (!open.hasRoomFor(caller)) throw full();
+        Source<ByteString, ?> bytes = counted(caller, events)
                 .via(stop.<ServerEvent>flow())
                 .recover(last(error -> ServerEvent.of("failure", error.json())))
                 .map(ServerEvent::bytes)
@@ -70,12 +73,11 @@ final class OpenStreams {
                 .withEntity(HttpEntities.createChunked(EVENTS, bytes));
     }
 
-    HttpResponse socket(
-            HttpRequest request, Function<byte[], CompletionStage<byte[]>> answer, Source<byte[], ?> unasked) {
+    HttpResponse socket(Caller caller, HttpRequest request, Function<byte[], CompletionStage<byte[]>> answer, Source<byte[], ?> unasked) {
         WebSocketUpgrade upgrade = request.getAttribute(AttributeKeys.webSocketUpgrade)
                 .orElseThrow(() ->
                         new HttpError(426, "this is a WebSocket; open it with a client for those, over HTTP/1.1"));
-        checkRoom(open.get() + 1);
+        if (!open.hasRoomFor(caller)) throw full();
         Bodies.Share share = bodies.share(request);
         // The socket closes by ending its input, so that each accepted message gets its response first.
         SharedKillSwitch input = KillSwitches.shared("socket");
@@ -84,7 +86,7 @@ final class OpenStreams {
             farewell.set(List.of(Json.bytes(error.json().put("type", "failure"))));
             return List.of();
         };
-        Source<Message, ?> pushed = counted(unasked)
+        Source<Message, ?> pushed = counted(caller, unasked)
                 .flatMapConcat(OpenStreams::inPieces)
                 .map(message -> List.<Message>of(message))
                 .recover(last(fail.andThen(none -> List.<Message>of())))
@@ -167,17 +169,18 @@ final class OpenStreams {
      * Counts a stream only once it runs: if the client disconnects earlier, the stream never runs and would stay
      * counted.
      */
-    private <T> Source<T, ?> counted(Source<T, ?> stream) {
+    private <T> Source<T, ?> counted(Caller caller, Source<T, ?> stream) {
         return Source.fromMaterializer((materializer, attributes) -> {
-            Source<T, ?> admitted = open.incrementAndGet() > settings.streamsMax() ? Source.<T>failed(full()) : stream;
+            boolean isAdmitted = open.tryAcquire(caller);
+Source<T, ?> admitted = isAdmitted ? stream : Source.<T>failed(full());
             return admitted.watchTermination(
-                    (ignored, ended) -> ended.whenComplete((done, failure) -> open.decrementAndGet()));
+                    (ignored, ended) -> ended.whenComplete((done, failure) -> {
+if (isAdmitted) open.release(caller);
+}));
         });
     }
 
-    private void checkRoom(int streams) {
-        if (streams > settings.streamsMax()) throw full();
-    }
+    
 
     private HttpError full() {
         return new HttpError(

@@ -162,7 +162,7 @@ public final class Listener {
         MemoryAccount account = services.memory().open(Pool.KAFKA_CONNECTIONS);
         channel.closeFuture().addListener(ended -> account.close());
         long heapBytes = tls == null ? PLAIN_CONNECTION_BYTES : ENCRYPTED_CONNECTION_BYTES;
-        if (closing || !admission.enter(account.tryReserve(heapBytes))) {
+        if (closing || !admission.enter(account.tryConnect(address, heapBytes))) {
             LOG.info("refusing a Kafka connection of {}: {} connections are open", address, limits.total());
             channel.close();
             return;

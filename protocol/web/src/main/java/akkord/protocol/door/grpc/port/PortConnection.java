@@ -138,7 +138,7 @@ public final class PortConnection {
     boolean admit() {
         if (kept.isDone()) return true;
         synchronized (kept) {
-            if (!kept.isDone() && !account.tryReserve(heapBytes())) return false;
+            if (!kept.isDone() && !account.tryConnect(address(), heapBytes())) return false;
             kept.complete(null);
             return true;
         }

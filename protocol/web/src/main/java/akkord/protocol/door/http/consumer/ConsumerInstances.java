@@ -1,5 +1,7 @@
 package akkord.protocol.door.http.consumer;
 
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.CallerLimit;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.Cancellable;
@@ -28,10 +30,12 @@ final class ConsumerInstances {
 
     private static final class Entry {
         private final ConsumerInstance instance;
-        private int requests;
+        private final Caller creator;
+private int requests;
         private long usedMillis = SteadyTime.millis();
 
-        Entry(ConsumerInstance instance) {
+        Entry(Caller creator, ConsumerInstance instance) {
+this.creator = creator;
             this.instance = instance;
         }
     }
@@ -41,10 +45,12 @@ final class ConsumerInstances {
     private final HeldRecords held;
     private final Cancellable sweeps;
     private final Map<Key, Entry> entries = new HashMap<>();
-    private boolean isClosed;
+    private final CallerLimit limit;
+private boolean isClosed;
 
     ConsumerInstances(HttpContext context, ConsumerSettings settings, HeldRecords held) {
         this.held = held;
+this.limit = new CallerLimit(settings.instancesMax());
         this.context = context;
         this.settings = settings;
         Duration interval = settings.idleTimeout().dividedBy(SWEEPS);
@@ -64,17 +70,17 @@ final class ConsumerInstances {
         return closeAll(entry -> true);
     }
 
-    synchronized void create(String principal, ConsumerOptions options) {
-        Key key = new Key(principal, options.group(), options.name());
+    synchronized void create(Caller caller, ConsumerOptions options) {
+        Key key = new Key(caller.principal(), options.group(), options.name());
         if (isClosed) throw new HttpError(503, "this node is stopping; ask another one");
         if (entries.containsKey(key))
             throw new HttpError(40902, "this node has a consumer \"" + key.name() + "\" in that group already");
-        if (entries.size() >= settings.instancesMax())
+        if (!limit.tryAcquire(caller))
             throw new HttpError(
                     503,
                     "this node has " + entries.size()
                             + " consumers (akkord.http.consumers.instances-max); delete some, or ask another node");
-        entries.put(key, new Entry(new ConsumerInstance(context, settings, options, held.share())));
+        entries.put(key, new Entry(caller, new ConsumerInstance(context, settings, options, held.share())));
     }
 
     /** The instance does not expire during the request. */
@@ -86,7 +92,8 @@ final class ConsumerInstances {
     synchronized ConsumerInstance remove(Key key) {
         Entry entry = entries.remove(key);
         if (entry == null) throw unknown(key.name());
-        return entry.instance;
+        limit.release(entry.creator);
+return entry.instance;
     }
 
     static HttpError unknown(String name) {
@@ -122,6 +129,7 @@ final class ConsumerInstances {
             Entry entry = all.next();
             if (!which.test(entry)) continue;
             all.remove();
+limit.release(entry.creator);
             closed.add(entry.instance.close().toCompletableFuture());
         }
         return CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new));

@@ -145,7 +145,7 @@ public final class ConsumerRoutes {
                 .thenApply(cluster -> {
                     String base = url.of(call.request().getUri(), cluster.getNodesCount()) + "/consumers/"
                             + escaped(options.group()) + "/instances/" + escaped(options.name());
-                    instances.create(call.caller().principal(), options);
+                    instances.create(call.caller(), options);
                     return RestV2.ok(
                             Json.object().put("instance_id", options.name()).put("base_uri", base));
                 });
