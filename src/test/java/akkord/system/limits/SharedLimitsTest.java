@@ -1,10 +1,5 @@
 package akkord.system.limits;
 
-import java.net.InetAddress;
-import java.net.SocketException;
-import java.net.Socket;
-import java.net.URI;
-import java.io.IOException;
 import static akkord.system.limits.GoodClients.AMQP_PORT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,7 +30,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import jakarta.jms.Session;
+import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ class SharedLimitsTest {
     private static final String HEAP = System.getProperty("akkord.limits.heap", "128m");
     private static final String SETTING = "akkord.memory.state-size-max";
     private static final int TRIES_MAX = 300_000;
-    private static final int PARTITIONS = 32;
+    private static final int PARTITIONS = 20;
     private static final int MQTT_QUOTA_EXCEEDED = 0x97;
 
     @TempDir
@@ -262,17 +262,20 @@ class SharedLimitsTest {
         assertThat(held).hasPositiveValue();
     }
 
-@Test
-@Order(6)
-void idleConnectionsOfHttp() throws Exception {
-connectUntilRefused(URI.create("//" + node.server()).getPort(), "GET /topics HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP/1.1 200");
-}
+    @Test
+    @Order(6)
+    void idleConnectionsOfHttp() throws Exception {
+        connectUntilRefused(
+                URI.create("//" + node.server()).getPort(),
+                "GET /topics HTTP/1.1\r\nHost: localhost\r\n\r\n",
+                "HTTP/1.1 200");
+    }
 
-@Test
-@Order(7)
-void idleConnectionsOfStomp() throws Exception {
-connectUntilRefused(GoodClients.STOMP_PORT, "CONNECT\naccept-version:1.2\nhost:/\n\n\0", "CONNECTED");
-}
+    @Test
+    @Order(7)
+    void idleConnectionsOfStomp() throws Exception {
+        connectUntilRefused(GoodClients.STOMP_PORT, "CONNECT\naccept-version:1.2\nhost:/\n\n\0", "CONNECTED");
+    }
 
     @Test
     @Order(10)
@@ -447,7 +450,7 @@ connectUntilRefused(GoodClients.STOMP_PORT, "CONNECT\naccept-version:1.2\nhost:/
     void aNodeOpensMoreStateThanItsLimitAllows() throws Exception {
         var topics = admin.listTopics().names().get();
         stop();
-        startNode("-D" + SETTING + "=30m");
+        startNode("-D" + SETTING + "=12m");
         assertThat(admin.listTopics().names().get()).isEqualTo(topics);
         assertThatThrownBy(admin.createTopics(List.of(topic("more", 1))).all()::get)
                 .hasMessageContaining(SETTING);
@@ -490,23 +493,23 @@ connectUntilRefused(GoodClients.STOMP_PORT, "CONNECT\naccept-version:1.2\nhost:/
         });
     }
 
-/** The careless client has a loopback address of its own, as if it ran on another host. */
-private void connectUntilRefused(int port, String request, String success) throws IOException {
-for (int count = 0; count < 20_000; count++) {
-Socket socket = new Socket("127.0.0.1", port, InetAddress.getByName("127.0.0.2"), 0);
-careless.add(socket);
-socket.setSoTimeout((int) Rabbit.WITHIN.toMillis());
-try {
-socket.getOutputStream().write(request.getBytes(UTF_8));
-if (success.equals(new String(socket.getInputStream().readNBytes(success.length()), UTF_8))) continue;
-} catch (SocketException reset) {
-// also a refusal
-}
-assertThat(count).isGreaterThan(100);
-return;
-}
-throw new AssertionError("no connection was refused");
-}
+    /** The careless client has a loopback address of its own, as if it ran on another host. */
+    private void connectUntilRefused(int port, String request, String success) throws IOException {
+        for (int count = 0; count < 20_000; count++) {
+            Socket socket = new Socket("127.0.0.1", port, InetAddress.getByName("127.0.0.2"), 0);
+            careless.add(socket);
+            socket.setSoTimeout((int) Rabbit.WITHIN.toMillis());
+            try {
+                socket.getOutputStream().write(request.getBytes(UTF_8));
+                if (success.equals(new String(socket.getInputStream().readNBytes(success.length()), UTF_8))) continue;
+            } catch (SocketException reset) {
+                // also a refusal
+            }
+            assertThat(count).isGreaterThan(100);
+            return;
+        }
+        throw new AssertionError("no connection was refused");
+    }
 
     private Connection rabbit() throws Exception {
         Connection connection = Rabbit.factory(AMQP_PORT).newConnection();
@@ -542,5 +545,4 @@ throw new AssertionError("no connection was refused");
         RecordBatch.setCodecAndSize(batch, 0, BatchCompression.SNAPPY.ordinal(), batch.limit());
         return MemoryRecords.readableRecords(batch);
     }
-
 }

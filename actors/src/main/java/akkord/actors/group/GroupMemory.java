@@ -5,6 +5,8 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.memory.StateAccount;
+import akkord.protocol.memory.StateBudget;
+import akkord.protocol.memory.core.StateKind;
 import org.jspecify.annotations.Nullable;
 
 /** Counts an active group in its node's state budget, and refuses the commands that would make it grow when there is no room. */
@@ -19,8 +21,8 @@ final class GroupMemory {
     private final GroupSize size;
     private long measuredBytes;
 
-    GroupMemory(StateAccount account, GroupSize size) {
-        this.account = account;
+    GroupMemory(StateBudget budget, GroupSize size) {
+        this.account = budget.open(StateKind.GROUPS, SMALL_BYTES_MAX);
         this.size = size;
     }
 
@@ -31,13 +33,21 @@ final class GroupMemory {
         if (growth <= 0) return null;
         long after = Math.max(ACTOR_BYTES, account.bytes()) + growth;
         boolean hasReserve = groupExists && after <= SMALL_BYTES_MAX;
-        if (after - account.bytes() > (hasReserve ? account.roomWithReserveBytes() : account.roomBytes())) {
+        if (after - account.bytes() > (hasReserve ? roomWithReserve(command) : account.roomBytes())) {
             Refusal full = account.refuse();
             // retriable, because groups that were only woken give the reserve back in a moment
             return hasReserve ? new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, full.message()) : full;
         }
         account.set(after);
         return null;
+    }
+
+    /** Offsets stay when the group is no longer in use, and members do not. */
+    private long roomWithReserve(GroupCommand command) {
+        boolean stays = command instanceof GroupCommand.CommitOffsets
+                || command instanceof GroupCommand.CommitInTransaction
+                || command instanceof GroupCommand.KeepShares;
+        return stays ? account.roomWithReserveBytes() : account.roomToResumeBytes();
     }
 
     private long growth(GroupCommand command) {

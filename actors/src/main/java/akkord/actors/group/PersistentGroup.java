@@ -17,7 +17,6 @@ import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupPhase;
 import akkord.protocol.memory.NodeMemory;
-import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.share.ShareKey;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionReply.Joined;
@@ -90,7 +89,7 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
                 context.metadata(),
                 context.configs());
         this.commands = new GroupCommands(core, pending, unanswered, context, this::forgetAnnounced);
-        this.memory = new GroupMemory(NodeMemory.state(self.actor().getSystem()).open(StateKind.GROUPS), core.size());
+        this.memory = new GroupMemory(NodeMemory.state(self.actor().getSystem()), core.size());
     }
 
     @Override
@@ -148,10 +147,10 @@ final class PersistentGroup implements Decider<GroupEvent, GroupCore> {
         else memory.measureIfGrown();
     }
 
-    /** Commits that replace offsets are never refused. Without memory, their events must not pile up in the journal. */
+    /** Without memory, the events of replaced offsets and of former members must not pile up in the journal. */
     @Override
     public boolean callsForSnapshot(GroupEvent event) {
-        return event instanceof GroupEvent.OffsetsCommitted && memory.isReserveUsedUp();
+        return (event instanceof GroupEvent.OffsetsCommitted || core.isIdle()) && !isGone() && memory.isReserveUsedUp();
     }
 
     private void onAnnounced(GroupListing listing) {

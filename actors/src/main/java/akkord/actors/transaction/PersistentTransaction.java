@@ -12,7 +12,6 @@ import akkord.actors.transaction.core.TransactionEvent;
 import akkord.actors.transaction.core.TransactionState;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.memory.NodeMemory;
-import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.transaction.MarkersAnswered;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionDirectoryCommand.Announce;
@@ -64,8 +63,7 @@ final class PersistentTransaction implements Decider<TransactionEvent, Transacti
         this.passivate = passivate;
         this.core = new TransactionCore(transactionalId, context.limits());
         this.commands = new TransactionCommands(core, unanswered, context);
-        this.memory = new TransactionMemory(
-                NodeMemory.state(self.actor().getSystem()).open(StateKind.TRANSACTIONS), transactionalId);
+        this.memory = new TransactionMemory(NodeMemory.state(self.actor().getSystem()), transactionalId);
     }
 
     @Override

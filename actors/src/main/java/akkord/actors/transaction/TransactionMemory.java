@@ -4,6 +4,8 @@ import akkord.actors.transaction.core.TransactionState;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.memory.StateAccount;
+import akkord.protocol.memory.StateBudget;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionPhase;
 import java.time.Duration;
@@ -25,8 +27,8 @@ final class TransactionMemory {
     private final StateAccount account;
     private final long actorBytes;
 
-    TransactionMemory(StateAccount account, String transactionalId) {
-        this.account = account;
+    TransactionMemory(StateBudget budget, String transactionalId) {
+        this.account = budget.open(StateKind.TRANSACTIONS, Long.MAX_VALUE);
         this.actorBytes = ACTOR_BYTES + (long) ID_COPIES * transactionalId.length();
     }
 
@@ -65,7 +67,7 @@ final class TransactionMemory {
     }
 
     private boolean isReserveUsedUp() {
-        return account.roomWithReserveBytes() < 0;
+        return account.roomToResumeBytes() < 0;
     }
 
     void release() {

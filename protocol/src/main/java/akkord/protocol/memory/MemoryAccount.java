@@ -1,10 +1,10 @@
 package akkord.protocol.memory;
 
-import java.net.InetAddress;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.memory.core.MemoryLedger;
 import akkord.protocol.memory.core.Pool;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -80,13 +80,13 @@ public final class MemoryAccount implements AutoCloseable {
         }
     }
 
-/** As {@link #tryReserve}, for a new connection; see {@link MemoryLedger#tryConnect}. */
-public boolean tryConnect(InetAddress address, long bytes) {
-String host = address.getHostAddress();
-synchronized (ledger) {
-return ledger.tryConnect(holder, host, bytes);
-}
-}
+    /** As {@link #tryReserve}, for a new connection; see {@link MemoryLedger#tryConnect}. */
+    public boolean tryConnect(InetAddress address, long bytes) {
+        String host = address.getHostAddress();
+        synchronized (ledger) {
+            return ledger.tryConnect(holder, host, bytes);
+        }
+    }
 
     public void add(long bytes) {
         if (bytes == 0) return;

@@ -8,10 +8,12 @@ public final class StateAccount implements AutoCloseable {
 
     private final StateBudget budget;
     private final StateKind kind;
+    private final long smallBytesMax;
     private volatile long bytes;
     private boolean isClosed;
 
-    StateAccount(StateBudget budget, StateKind kind) {
+    StateAccount(StateBudget budget, StateKind kind, long smallBytesMax) {
+        this.smallBytesMax = smallBytesMax;
         this.budget = budget;
         this.kind = kind;
     }
@@ -25,7 +27,7 @@ public final class StateAccount implements AutoCloseable {
         if (heldBytes == bytes) return;
         synchronized (this) {
             if (isClosed) return;
-            budget.add(kind, heldBytes - bytes);
+            budget.add(kind, heldBytes - bytes, Math.min(heldBytes, smallBytesMax) - Math.min(bytes, smallBytesMax));
             bytes = heldBytes;
         }
     }
@@ -38,6 +40,14 @@ public final class StateAccount implements AutoCloseable {
     /** The room for a small owner that exists already. It includes a reserve, so that it goes on after another has filled the kind. */
     public long roomWithReserveBytes() {
         return roomBytes() + budget.limits().guaranteedBytes();
+    }
+
+    /**
+     * The room for what a small owner holds only while it is in use, such as members. Neither stored state nor a few large owners can take
+     * it away, so applications also resume on a node that has started far above its limit.
+     */
+    public long roomToResumeBytes() {
+        return Math.max(roomWithReserveBytes(), budget.limits().guaranteedBytes() - budget.upToSmallBytes(kind));
     }
 
     /** Whether the kind holds more than half of its limit. Owners then drop what they keep only to be faster. */

@@ -20,6 +20,9 @@ public final class StateBudget {
 
     private final StateLimits limits;
     private final AtomicLongArray inAccounts = new AtomicLongArray(StateKind.values().length);
+    /** As {@link #inAccounts}, with no owner counted as more than a small one. */
+    private final AtomicLongArray upToSmall = new AtomicLongArray(StateKind.values().length);
+
     private final AtomicLongArray warnedMillis = new AtomicLongArray(StateKind.values().length);
     private volatile ToLongFunction<StateKind> replicated = kind -> 0;
     private volatile long clientBytes;
@@ -42,7 +45,12 @@ public final class StateBudget {
     }
 
     public StateAccount open(StateKind kind) {
-        return new StateAccount(this, kind);
+        return open(kind, 0);
+    }
+
+    /** @param smallBytesMax the size up to which an owner asks for {@link StateAccount#roomToResumeBytes} */
+    public StateAccount open(StateKind kind, long smallBytesMax) {
+        return new StateAccount(this, kind, smallBytesMax);
     }
 
     /** Also counts state that has no owner with an account: this node's copies of the metadata and of the journal. */
@@ -71,7 +79,12 @@ public final class StateBudget {
         return left;
     }
 
-    void add(StateKind kind, long bytes) {
+    long upToSmallBytes(StateKind kind) {
+        return upToSmall.get(kind.ordinal());
+    }
+
+    void add(StateKind kind, long bytes, long upToSmallBytes) {
+        upToSmall.addAndGet(kind.ordinal(), upToSmallBytes);
         inAccounts.addAndGet(kind.ordinal(), bytes);
     }
 

@@ -11,8 +11,10 @@ class CallerLimitTest {
     @Test
     void aFullLimitRefusesItsFillerAndAdmitsOthersUpToAQuarterMore() {
         CallerLimit limit = new CallerLimit(8);
-        for (int count = 0; count < 8; count++) assertThat(limit.tryAcquire(user("filler"))).isTrue();
-        assertThat(Stream.of("filler", "ada", "ada", "bob", "eve").map(name -> limit.tryAcquire(user(name)))).containsExactly(false, true, false, true, false);
+        for (int count = 0; count < 8; count++)
+            assertThat(limit.tryAcquire(user("filler"))).isTrue();
+        assertThat(Stream.of("filler", "ada", "ada", "bob", "eve").map(name -> limit.tryAcquire(user(name))))
+                .containsExactly(false, true, false, true, false);
         limit.release(user("ada"));
         assertThat(limit.tryAcquire(user("ada"))).isTrue();
     }

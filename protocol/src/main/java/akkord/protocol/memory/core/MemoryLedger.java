@@ -1,15 +1,15 @@
 package akkord.protocol.memory.core;
 
-import org.jspecify.annotations.Nullable;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the memory of each holder, and decides which requests are admitted.
@@ -35,7 +35,7 @@ public final class MemoryLedger<T> {
     /** Evicting a smaller holder is not worth a client's connection, unless it is in the pool that is short. */
     private static final long EVICTED_BYTES_MIN = 64 << 10;
 
-private static final long SMALL_SESSION_BYTES_MAX = 64 << 10;
+    private static final long SMALL_SESSION_BYTES_MAX = 64 << 10;
 
     private static final Pool[] POOLS = Pool.values();
 
@@ -61,9 +61,10 @@ private static final long SMALL_SESSION_BYTES_MAX = 64 << 10;
 
         private long sinceNanos;
 
-/** The client's address, if this is an admitted connection. */
-private @Nullable String address;
-private long surplusBytes;
+        /** The client's address, if this is an admitted connection. */
+        private @Nullable String address;
+
+        private long surplusBytes;
 
         public Holder(T owner, Pool pool) {
             this.owner = owner;
@@ -85,10 +86,10 @@ private long surplusBytes;
     private final class PoolState {
         final Set<Holder<T>> small = new LinkedHashSet<>();
         final Set<Holder<T>> large = new LinkedHashSet<>();
-final Map<String, Integer> connections = new HashMap<>();
-long held;
-/** Of the connections that were admitted although the pool was full. */
-long surplusBytes;
+        final Map<String, Integer> connections = new HashMap<>();
+        long held;
+        /** Of the connections that were admitted although the pool was full. */
+        long surplusBytes;
         /** The largest request that was refused since the last look for stalled clients. */
         long refusedBytes;
 
@@ -116,30 +117,31 @@ long surplusBytes;
         if (holder.isClosed) return false;
         PoolState pool = state(holder.pool);
         if (pool.held - holder.bytes > limits.guaranteed(holder.pool)
-                && !fits(holder.pool, bytes, holder.bytes + bytes) && !fitsAsSmallSession(holder, bytes)) return refuse(pool, bytes);
+                && !fits(holder.pool, bytes, holder.bytes + bytes)
+                && !fitsAsSmallSession(holder, bytes)) return refuse(pool, bytes);
         change(holder, bytes);
         return true;
     }
 
-/**
+    /**
      * Takes the bytes of a new connection. In a full pool, addresses with few connections together get a sixteenth more, so a host that
      * leaks connections shuts out no other.
      */
-public boolean tryConnect(Holder<T> holder, String address, long bytes) {
-if (holder.isClosed) return false;
-PoolState pool = state(holder.pool);
-if (pool.held > limits.guaranteed(holder.pool) && !fits(holder.pool, bytes, bytes)) {
-long surplusMax = limits.max(holder.pool) / 16;
-boolean hasFew = pool.connections.getOrDefault(address, 0) * bytes < surplusMax / 2;
-if (!hasFew || pool.surplusBytes + bytes > surplusMax) return refuse(pool, bytes);
-holder.surplusBytes = bytes;
-pool.surplusBytes += bytes;
-}
-holder.address = address;
-pool.connections.merge(address, 1, Integer::sum);
-change(holder, bytes);
-return true;
-}
+    public boolean tryConnect(Holder<T> holder, String address, long bytes) {
+        if (holder.isClosed) return false;
+        PoolState pool = state(holder.pool);
+        if (pool.held > limits.guaranteed(holder.pool) && !fits(holder.pool, bytes, bytes)) {
+            long surplusMax = limits.max(holder.pool) / 16;
+            boolean hasFew = pool.connections.getOrDefault(address, 0) * bytes < surplusMax / 2;
+            if (!hasFew || pool.surplusBytes + bytes > surplusMax) return refuse(pool, bytes);
+            holder.surplusBytes = bytes;
+            pool.surplusBytes += bytes;
+        }
+        holder.address = address;
+        pool.connections.merge(address, 1, Integer::sum);
+        change(holder, bytes);
+        return true;
+    }
 
     /**
      * Queues the holder for the bytes. A holder waits for one request at a time.
@@ -187,10 +189,12 @@ return true;
     public List<T> close(Holder<T> holder) {
         if (holder.isClosed) return List.of();
         holder.isClosed = true;
-if (holder.address != null) {
-state(holder.pool).connections.computeIfPresent(holder.address, (same, count) -> count == 1 ? null : count - 1);
-state(holder.pool).surplusBytes -= holder.surplusBytes;
-}
+        if (holder.address != null) {
+            state(holder.pool)
+                    .connections
+                    .computeIfPresent(holder.address, (same, count) -> count == 1 ? null : count - 1);
+            state(holder.pool).surplusBytes -= holder.surplusBytes;
+        }
         if (holder.awaitsClient) awaitingClients.remove(holder);
         if (holder.isWaiting) {
             state(holder.pool).queue(holder.wantedBytes).remove(holder);
@@ -344,12 +348,13 @@ state(holder.pool).surplusBytes -= holder.surplusBytes;
         return state(pool).held + bytes <= limits.max(pool) && held(pool.area()) + bytes <= capacity(pool.area());
     }
 
-/** A connection that was admitted to a full pool needs a few channels or subscriptions to be of use. */
-private boolean fitsAsSmallSession(Holder<T> holder, long bytes) {
-if (holder.pool != Pool.DOOR_CONNECTIONS || holder.bytes + bytes > SMALL_SESSION_BYTES_MAX) return false;
-long surplus = limits.max(holder.pool) / 8;
-return held(holder.pool) + bytes <= limits.max(holder.pool) + surplus && held(Area.HEAP) + bytes <= capacity(Area.HEAP) + surplus;
-}
+    /** A connection that was admitted to a full pool needs a few channels or subscriptions to be of use. */
+    private boolean fitsAsSmallSession(Holder<T> holder, long bytes) {
+        if (holder.pool != Pool.DOOR_CONNECTIONS || holder.bytes + bytes > SMALL_SESSION_BYTES_MAX) return false;
+        long surplus = limits.max(holder.pool) / 8;
+        return held(holder.pool) + bytes <= limits.max(holder.pool) + surplus
+                && held(Area.HEAP) + bytes <= capacity(Area.HEAP) + surplus;
+    }
 
     private boolean refuse(PoolState pool, long bytes) {
         pool.refusedBytes = Math.max(pool.refusedBytes, bytes);

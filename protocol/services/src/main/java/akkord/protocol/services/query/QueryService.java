@@ -1,7 +1,5 @@
 package akkord.protocol.services.query;
 
-import akkord.protocol.security.Caller;
-import akkord.protocol.security.CallerLimit;
 import akka.NotUsed;
 import akka.actor.typed.javadsl.Adapter;
 import akka.grpc.GrpcServiceException;
@@ -18,6 +16,8 @@ import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.Feature;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.CallerLimit;
 import akkord.protocol.time.SpareTime;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
 /** The gRPC service {@code Query}: searches each partition and merges the results into one stream. */
@@ -46,11 +45,11 @@ public final class QueryService {
     }
 
     /** The service as it runs queries for this caller. */
-public Query of(Caller caller) {
-return request -> query(caller, request);
-}
+    public Query of(Caller caller) {
+        return request -> query(caller, request);
+    }
 
-private Source<QueryResponse, NotUsed> query(Caller caller, QueryRequest in) {
+    private Source<QueryResponse, NotUsed> query(Caller caller, QueryRequest in) {
         check(in);
         List<TopicPartition> partitions = partitions(in);
         // Fixed here, because pages are read later and must not come from a new topic of the same name.

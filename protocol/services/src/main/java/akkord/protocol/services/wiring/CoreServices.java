@@ -1,7 +1,5 @@
 package akkord.protocol.services.wiring;
 
-import java.net.InetAddress;
-import akkord.protocol.security.Caller;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.config.GroupConfigs;
@@ -29,6 +27,7 @@ import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.security.Caller;
 import akkord.protocol.services.access.GuardedServices.Service;
 import akkord.protocol.services.access.PeerClients;
 import akkord.protocol.services.backup.BackupContext;
@@ -81,6 +80,7 @@ import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.SubscriptionGroups;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -140,7 +140,13 @@ public final class CoreServices implements ServiceModule {
                 new Service<>(Balance.name, Balance.class, balance()),
                 new Service<>(Cluster.name, Cluster.class, cluster()),
                 new Service<>(Peers.name, Peers.class, peers),
-                new Service<>(Relay.name, Relay.class, new RelayService(fetch, query.of(Caller.node(InetAddress.getLoopbackAddress())), NodeMemory.of(system))));
+                new Service<>(
+                        Relay.name,
+                        Relay.class,
+                        new RelayService(
+                                fetch,
+                                query.of(Caller.node(InetAddress.getLoopbackAddress())),
+                                NodeMemory.of(system))));
     }
 
     @Override

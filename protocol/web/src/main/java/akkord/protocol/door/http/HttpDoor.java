@@ -1,7 +1,5 @@
 package akkord.protocol.door.http;
 
-import akkord.protocol.security.Caller;
-import akkord.protocol.security.CallerLimit;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.http.javadsl.model.HttpEntities;
@@ -11,11 +9,12 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akkord.protocol.door.grpc.port.Exchange;
 import akkord.protocol.door.grpc.port.PortAccess;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.CallerLimit;
 import akkord.protocol.services.client.Client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,7 @@ public final class HttpDoor {
         HttpSettings settings = HttpSettings.from(context.config());
         access = context.access();
         requestsMax = settings.requestsMax();
-requests = new CallerLimit(requestsMax);
+        requests = new CallerLimit(requestsMax);
         List<Route> all = new ArrayList<>(HealthRoutes.of(context));
         all.add(OpenApi.route(context, () -> all));
         all.addAll(routes);
@@ -76,9 +75,13 @@ requests = new CallerLimit(requestsMax);
      * Counts a request against the limit only after its login, so that failing logins cannot crowd out authenticated
      * users.
      */
-    private CompletionStage<HttpResponse> counted(Caller caller, HttpRequest request, Supplier<CompletionStage<HttpResponse>> work) {
-        if (!requests.tryAcquire(caller)) throw new HttpError( 503, "this node is at work on " + requestsMax + " requests (akkord.http.requests-max); try again");
-return completedFuture(request).thenAccept(HttpDoor::checkMemory)
+    private CompletionStage<HttpResponse> counted(
+            Caller caller, HttpRequest request, Supplier<CompletionStage<HttpResponse>> work) {
+        if (!requests.tryAcquire(caller))
+            throw new HttpError(
+                    503, "this node is at work on " + requestsMax + " requests (akkord.http.requests-max); try again");
+        return completedFuture(request)
+                .thenAccept(HttpDoor::checkMemory)
                 .thenCompose(admitted -> work.get())
                 .whenComplete((response, failure) -> requests.release(caller));
     }

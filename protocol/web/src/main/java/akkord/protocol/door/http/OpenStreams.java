@@ -1,7 +1,5 @@
 package akkord.protocol.door.http;
 
-import akkord.protocol.security.Caller;
-import akkord.protocol.security.CallerLimit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -23,6 +21,8 @@ import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.CallerLimit;
 import akkord.protocol.services.client.QueuedElements;
 import com.google.common.base.Splitter;
 import java.util.ArrayDeque;
@@ -31,7 +31,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
@@ -50,7 +49,7 @@ final class OpenStreams {
     OpenStreams(HttpSettings settings, Bodies bodies, CompletionStage<?> stopping) {
         this.settings = settings;
         this.bodies = bodies;
-this.open = new CallerLimit(settings.streamsMax());
+        this.open = new CallerLimit(settings.streamsMax());
         stopping.thenRun(stop::shutdown);
     }
 
@@ -73,7 +72,11 @@ this.open = new CallerLimit(settings.streamsMax());
                 .withEntity(HttpEntities.createChunked(EVENTS, bytes));
     }
 
-    HttpResponse socket(Caller caller, HttpRequest request, Function<byte[], CompletionStage<byte[]>> answer, Source<byte[], ?> unasked) {
+    HttpResponse socket(
+            Caller caller,
+            HttpRequest request,
+            Function<byte[], CompletionStage<byte[]>> answer,
+            Source<byte[], ?> unasked) {
         WebSocketUpgrade upgrade = request.getAttribute(AttributeKeys.webSocketUpgrade)
                 .orElseThrow(() ->
                         new HttpError(426, "this is a WebSocket; open it with a client for those, over HTTP/1.1"));
@@ -172,15 +175,12 @@ this.open = new CallerLimit(settings.streamsMax());
     private <T> Source<T, ?> counted(Caller caller, Source<T, ?> stream) {
         return Source.fromMaterializer((materializer, attributes) -> {
             boolean isAdmitted = open.tryAcquire(caller);
-Source<T, ?> admitted = isAdmitted ? stream : Source.<T>failed(full());
-            return admitted.watchTermination(
-                    (ignored, ended) -> ended.whenComplete((done, failure) -> {
-if (isAdmitted) open.release(caller);
-}));
+            Source<T, ?> admitted = isAdmitted ? stream : Source.<T>failed(full());
+            return admitted.watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> {
+                if (isAdmitted) open.release(caller);
+            }));
         });
     }
-
-    
 
     private HttpError full() {
         return new HttpError(

@@ -1,12 +1,12 @@
 package akkord.protocol.door.http.consumer;
 
-import akkord.protocol.security.Caller;
-import akkord.protocol.security.CallerLimit;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.actor.Cancellable;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.CallerLimit;
 import akkord.protocol.services.client.HeldRecords;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
@@ -31,11 +31,11 @@ final class ConsumerInstances {
     private static final class Entry {
         private final ConsumerInstance instance;
         private final Caller creator;
-private int requests;
+        private int requests;
         private long usedMillis = SteadyTime.millis();
 
         Entry(Caller creator, ConsumerInstance instance) {
-this.creator = creator;
+            this.creator = creator;
             this.instance = instance;
         }
     }
@@ -46,11 +46,11 @@ this.creator = creator;
     private final Cancellable sweeps;
     private final Map<Key, Entry> entries = new HashMap<>();
     private final CallerLimit limit;
-private boolean isClosed;
+    private boolean isClosed;
 
     ConsumerInstances(HttpContext context, ConsumerSettings settings, HeldRecords held) {
         this.held = held;
-this.limit = new CallerLimit(settings.instancesMax());
+        this.limit = new CallerLimit(settings.instancesMax());
         this.context = context;
         this.settings = settings;
         Duration interval = settings.idleTimeout().dividedBy(SWEEPS);
@@ -93,7 +93,7 @@ this.limit = new CallerLimit(settings.instancesMax());
         Entry entry = entries.remove(key);
         if (entry == null) throw unknown(key.name());
         limit.release(entry.creator);
-return entry.instance;
+        return entry.instance;
     }
 
     static HttpError unknown(String name) {
@@ -129,7 +129,7 @@ return entry.instance;
             Entry entry = all.next();
             if (!which.test(entry)) continue;
             all.remove();
-limit.release(entry.creator);
+            limit.release(entry.creator);
             closed.add(entry.instance.close().toCompletableFuture());
         }
         return CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new));
