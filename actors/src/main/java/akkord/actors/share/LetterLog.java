@@ -14,13 +14,10 @@ final class LetterLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(LetterLog.class);
     private static final long AGAIN_MILLIS = 600_000;
-    private static final long LOST_AGAIN_MILLIS = 60_000;
 
     private final ShareKey key;
     private @Nullable String lastLogged;
     private long loggedAtMillis;
-    private long lost;
-    private long lostLoggedAtMillis = Long.MIN_VALUE;
 
     LetterLog(ShareKey key) {
         this.key = key;
@@ -38,31 +35,15 @@ final class LetterLog {
         if (isKnown) return;
         lastLogged = why.message();
         loggedAtMillis = nowMillis;
-        LOG.warn("{} dead letters of {} wait, and are tried again: {}", due, key, why.message());
-    }
-
-    void lost(LettersLost letters, long nowMillis) {
-        long count = letters.letters().stream().mapToLong(DeadLetter::count).sum();
-        switch (letters.cause()) {
-            case FORGOTTEN ->
-                LOG.warn(
-                        "{} dead letters of {} were not written yet and never will be: its state is deleted",
-                        count,
-                        key);
-            case TOO_MANY_WAIT -> tooMany(count, letters.letters().get(0), nowMillis);
-        }
-    }
-
-    private void tooMany(long count, DeadLetter first, long nowMillis) {
-        lost += count;
-        if (lostLoggedAtMillis != Long.MIN_VALUE && nowMillis - lostLoggedAtMillis < LOST_AGAIN_MILLIS) return;
-        lostLoggedAtMillis = nowMillis;
         LOG.warn(
-                "{} records of {} were given up without a dead letter, the last from offset {} on: the queue is full"
-                        + " (akkord.share.dead-letters.waiting-max). Earlier warnings say why it is stuck",
-                lost,
+                "{} dead letters of {} wait, and are tried again: {}. Deliveries pause at akkord.share.dead-letters.waiting-max",
+                due,
                 key,
-                first.first());
-        lost = 0;
+                why.message());
+    }
+
+    void lost(LettersLost letters) {
+        long count = letters.letters().stream().mapToLong(DeadLetter::count).sum();
+        LOG.warn("{} dead letters of {} were not written yet and never will be: its state is deleted", count, key);
     }
 }

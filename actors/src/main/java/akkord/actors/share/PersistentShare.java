@@ -202,7 +202,7 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
             if (effect instanceof ShareEffect.Answer<?> answer) answer.give();
             else if (effect instanceof ShareEffect.CopyLetters copy) copy(copy);
             else if (effect instanceof ShareEffect.ScanDelays scan) scan(scan);
-            else if (effect instanceof ShareEffect.LettersLost lost) letterLog.lost(lost, now());
+            else if (effect instanceof ShareEffect.LettersLost lost) letterLog.lost(lost);
         }
     }
 

@@ -34,7 +34,8 @@ final class Acquisition {
     Acquired acquire(String member, ReadableLog readable, int recordsMax, long beginAt, long now) {
         ShareLimits at = limits.get();
         begin(readable, beginAt, now);
-        if (!state.hasBegun()) return new Acquired(null, List.of(), at.lockMillis(), state.startOffset());
+        if (!state.hasBegun() || awaitsLetters())
+            return new Acquired(null, List.of(), at.lockMillis(), state.startOffset());
         List<AcquiredRange> ranges = new ArrayList<>();
         long lockUntil = now + at.lockMillis();
         delays.resume(recordsMax);
@@ -136,7 +137,14 @@ final class Acquisition {
         return Math.min(room, delays.acquirableEnd(readable.end()) - inFlight.end());
     }
 
+    /** Whether so many dead letters wait that deliveries pause. Only the records that members hold can then add more. */
+    private boolean awaitsLetters() {
+        LetterLimits at = limits.get().letters();
+        return at.wanted() && state.letters().size() >= Math.max(1, at.waitingMax());
+    }
+
     boolean isPossible(ReadableLog readable) {
+        if (awaitsLetters()) return false;
         if (!state.hasBegun() || delays.canResume()) return true;
         InFlightRange next = inFlight.firstAvailable();
         return (next != null && next.first() < readable.end()) || undeliveredRoom(readable, limits.get()) > 0;

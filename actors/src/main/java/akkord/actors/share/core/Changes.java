@@ -16,13 +16,12 @@ final class Changes {
     private final List<DeadLetter> letters = new ArrayList<>();
     private final List<Deferral> deferrals = new ArrayList<>(0);
     private final Delays delays;
-    private final LettersDue due;
+
     private final LetterLimits limits;
     private final ShareOutbox out;
 
-    Changes(ShareState state, LetterLimits limits, Delays delays, ShareOutbox out) {
+    Changes(LetterLimits limits, Delays delays, ShareOutbox out) {
         this.delays = delays;
-        this.due = state.letters();
         this.limits = limits;
         this.out = out;
     }
@@ -47,10 +46,7 @@ final class Changes {
     /** Archives a range that was not accepted, and queues its dead letter if the group has a dead-letter topic. */
     void giveUp(InFlightRange range, Cause cause) {
         done(range, Phase.ARCHIVED);
-        if (!limits.wanted()) return;
-        DeadLetter letter = new DeadLetter(range.first(), range.last(), range.deliveries(), cause);
-        if (due.size() + letters.size() < limits.waitingMax()) letters.add(letter);
-        else out.lost(new ShareEffect.LettersLost(List.of(letter), ShareEffect.LossCause.TOO_MANY_WAIT));
+        if (limits.wanted()) letters.add(new DeadLetter(range.first(), range.last(), range.deliveries(), cause));
     }
 
     void emit() {

@@ -4,8 +4,7 @@ package akkord.actors.share.core;
  * The dead-letter limits of a share-partition.
  *
  * @param wanted whether the group has a dead-letter topic
- * @param waitingMax the maximum number of offset ranges that wait to be copied; further archived records get no dead
- *     letter
+ * @param waitingMax deliveries pause while this many offset ranges wait to be copied
  * @param perCopyMax the maximum number of offsets in one copy request
  * @param retryMinMillis the backoff after a failed copy, doubled after each further failure
  * @param retryMaxMillis the maximum backoff

@@ -35,7 +35,7 @@ final class Release {
     }
 
     Changes changes() {
-        return new Changes(state, limits.get().letters(), delays, out);
+        return new Changes(limits.get().letters(), delays, out);
     }
 
     void releaseAll(String member) {

@@ -1,7 +1,6 @@
 package akkord.actors.share.core;
 
 import akkord.actors.share.core.ShareEffect.LettersLost;
-import akkord.actors.share.core.ShareEffect.LossCause;
 import akkord.actors.share.core.ShareEvent.Begun;
 import akkord.actors.share.core.ShareEvent.Forgotten;
 import akkord.actors.share.core.ShareEvent.Held;
@@ -160,7 +159,7 @@ public final class ShareCore {
         }
         List<DeadLetter> letters = state.letters().all();
         if (state.hasBegun() || !letters.isEmpty()) out.emit(new Forgotten());
-        if (!letters.isEmpty()) out.lost(new LettersLost(letters, LossCause.FORGOTTEN));
+        if (!letters.isEmpty()) out.lost(new LettersLost(letters));
         copies.forget();
         delays.reset();
         out.answer(to, new ShareReply.Forgotten(null));

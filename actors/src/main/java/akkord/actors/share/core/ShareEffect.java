@@ -28,13 +28,6 @@ public sealed interface ShareEffect {
      */
     record CopyLetters(int copy, List<DeadLetter> letters) implements ShareEffect {}
 
-    /** No dead letter will be written for these. */
-    record LettersLost(List<DeadLetter> letters, LossCause cause) implements ShareEffect {}
-
-    enum LossCause {
-        /** The queue of dead letters is full. */
-        TOO_MANY_WAIT,
-        /** The share-partition's state was deleted on request. */
-        FORGOTTEN
-    }
+    /** No dead letter will be written for these, because the share-partition's state was deleted on request. */
+    record LettersLost(List<DeadLetter> letters) implements ShareEffect {}
 }

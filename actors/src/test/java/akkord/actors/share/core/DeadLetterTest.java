@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.share.AckType;
 import akkord.protocol.share.DeadLetter;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -120,20 +121,22 @@ class DeadLetterTest {
     }
 
     @Test
-    void whatIsGivenUpBeyondWhatMayWaitHasNoLetterAndThatIsSaid() {
+    void deliveriesPauseWhileTooManyLettersWaitAndNoneIsLost() {
         share.acquire("a", 20);
         for (int at = 0; at < 20; at += 2) {
             share.acknowledge("a", at, at, ACCEPT);
             share.acknowledge("a", at + 1, at + 1, REJECT);
         }
-        assertThat(due()).hasSize(8);
-        assertThat(share.lost)
-                .containsExactly(
-                        new ShareEffect.LettersLost(
-                                List.of(new DeadLetter(17, 17, 1, REJECTED)), ShareEffect.LossCause.TOO_MANY_WAIT),
-                        new ShareEffect.LettersLost(
-                                List.of(new DeadLetter(19, 19, 1, REJECTED)), ShareEffect.LossCause.TOO_MANY_WAIT));
-        assertThat(share.start()).isEqualTo(20);
+        assertThat(due()).hasSize(10);
+        assertThat(share.acquire("a", 1)).isEmpty();
+        List<Object> woken = new ArrayList<>();
+        share.carryOut(share.core.awaitAvailable(share.log, 1_000, woken::add, share.now));
+        share.copied(1, false);
+        assertThat(woken).isEmpty();
+
+        share.copied(4, false);
+        assertThat(woken).hasSize(1);
+        assertThat(share.acquire("a", 1)).isEqualTo("20..20 x1");
     }
 
     @Test
@@ -175,9 +178,7 @@ class DeadLetterTest {
         reject(0, 2);
         share.carryOut(share.core.forget(null, told -> {}, share.now));
         assertThat(due()).isEmpty();
-        assertThat(share.lost)
-                .containsExactly(new ShareEffect.LettersLost(
-                        List.of(new DeadLetter(0, 2, 1, REJECTED)), ShareEffect.LossCause.FORGOTTEN));
+        assertThat(share.lost).containsExactly(new ShareEffect.LettersLost(List.of(new DeadLetter(0, 2, 1, REJECTED))));
         reject(0, 0);
         share.carryOut(share.core.lettersCopied(1, 3, false, share.now));
         assertThat(due())
