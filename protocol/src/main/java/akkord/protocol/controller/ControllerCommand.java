@@ -64,9 +64,19 @@ public sealed interface ControllerCommand extends ControllerMessage {
 
     record DeleteTopics(List<TopicRef> topics, ActorRef<TopicResults> replyTo) implements Question<TopicResults> {}
 
-    /** Asks which of these topics are known to have been deleted, so that their logs can be removed. */
-    record FindDeletedTopics(List<TopicId> topics, ActorRef<DeletedTopics> replyTo)
-            implements Question<DeletedTopics> {}
+    /**
+     * Asks which of these topics are known to have been deleted, so that their logs can be removed.
+     *
+     * @param haveExisted the journal shows that the topics have existed, so each that is absent was deleted, however long ago. An older
+     *     controller ignores it
+     */
+    record FindDeletedTopics(List<TopicId> topics, boolean haveExisted, ActorRef<DeletedTopics> replyTo)
+            implements Question<DeletedTopics> {
+
+        public FindDeletedTopics(List<TopicId> topics, ActorRef<DeletedTopics> replyTo) {
+            this(topics, false, replyTo);
+        }
+    }
 
     record DeletedTopics(List<TopicId> topics) implements ControllerMessage {}
 

@@ -122,7 +122,7 @@ public final class MarkerSender implements MarkerRoute {
                 unknown.stream().map(TopicIdPartition::topic).distinct().toList();
         dependencies
                 .controller()
-                .<DeletedTopics>ask(to -> new FindDeletedTopics(topics, to))
+                .<DeletedTopics>ask(to -> new FindDeletedTopics(topics, true, to))
                 .whenComplete((answer, failure) -> {
                     List<TopicIdPartition> deleted = failure != null
                             ? List.of()

@@ -232,7 +232,8 @@ class TransactionLinkTest {
         @SuppressWarnings("unchecked")
         public <R> CompletionStage<R> ask(Function<ActorRef<R>, ControllerCommand> command) {
             FindDeletedTopics asked = (FindDeletedTopics) command.apply(system.ignoreRef());
-            return (CompletionStage<R>) CompletableFuture.completedFuture(new DeletedTopics(asked.topics()));
+            return (CompletionStage<R>) CompletableFuture.completedFuture(
+                    new DeletedTopics(asked.haveExisted() ? asked.topics() : List.of()));
         }
     }
 

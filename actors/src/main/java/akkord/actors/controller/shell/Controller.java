@@ -131,7 +131,10 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
             boolean isRepeated = command instanceof Subscribe subscribe && latest.get(subscribe.nodeId()) != subscribe;
             if (!isRepeated) decide((ControllerCommand) command, batch);
         }
-        return new DecidedWrite<>(batch.parts(), batch::tell, false);
+        // A controller that has a successor would take the newest topics for deleted ones.
+        boolean mustBeCurrent = messages.stream()
+                .anyMatch(command -> command instanceof ControllerCommand.FindDeletedTopics find && find.haveExisted());
+        return new DecidedWrite<>(batch.parts(), batch::tell, false).confirmedIf(mustBeCurrent);
     }
 
     private void decide(ControllerCommand command, CommandBatch batch) {

@@ -42,6 +42,7 @@ import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.controller.ControllerCommand.UnregisterNode;
 import akkord.protocol.controller.MetadataUpdate;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.Incarnation;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -118,6 +119,20 @@ class ControllerTest {
         assertThat(image.version()).isEqualTo(created.reply().results().get(0).version());
         assertThat(image.topics().keySet()).containsExactlyInAnyOrder("a", "b");
         assertThat(told.lines).contains("topic-created: topic a created with 2 partitions");
+    }
+
+    @Test
+    void aTopicThatHasExistedIsDeletedEvenIfItsDeletionIsForgotten() {
+        register(1);
+        TopicId present = create(topic("a", 1, 1)).state().topics().get("a").id();
+        TopicId forgotten = new TopicId(7, 7);
+        TestProbe<ControllerCommand.DeletedTopics> asker = KIT.createTestProbe();
+
+        controller.runCommand(new ControllerCommand.FindDeletedTopics(List.of(present, forgotten), asker.getRef()));
+        assertThat(asker.receiveMessage(PATIENCE).topics()).isEmpty();
+        controller.runCommand(
+                new ControllerCommand.FindDeletedTopics(List.of(present, forgotten), true, asker.getRef()));
+        assertThat(asker.receiveMessage(PATIENCE).topics()).containsExactly(forgotten);
     }
 
     @Test
