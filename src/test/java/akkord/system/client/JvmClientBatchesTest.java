@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,7 +57,7 @@ class JvmClientBatchesTest {
 
     private final String node = SHARED.node().server();
 
-    /** The node waits only a second for its first block of producer ids, and without one a producer sends no batches. */
+    /** The node waits only a second for its first block of producer ids, and a retry would change the counts of calls. */
     @BeforeAll
     static void awaitProducerIds() throws InterruptedException {
         LocateTopicRequest request = LocateTopicRequest.newBuilder()
@@ -133,14 +134,16 @@ class JvmClientBatchesTest {
     }
 
     @Test
-    void aNodeWithoutBatchCallsOrProducerIdsIsSentRecords() throws Exception {
+    void aProducerWaitsForAnIdAndSendsRecordsOnlyToANodeWithoutBatchCalls() throws Exception {
         try (GrpcProxy proxy = new GrpcProxy(node)) {
             Akkord akkord = Akkord.at(proxy.address());
-            proxy.layouts = TopicLayout.Builder::clearProducerId;
-            write(akkord, "earlier", "without an id");
+            AtomicInteger located = new AtomicInteger();
+            proxy.layouts = layout -> located.incrementAndGet() <= 2 ? layout.clearProducerId() : layout;
+            write(akkord, "earlier", "with a late id");
+            assertThat(proxy.requests("Producer/ProduceStream")).isZero();
             proxy.hasBatchCalls = false;
             write(akkord, "earlier", "without batches");
-            assertThat(proxy.requests("Producer/ProduceStream")).isEqualTo(2);
+            assertThat(proxy.requests("Producer/ProduceStream")).isEqualTo(1);
             try (TopicConsumer consumer = akkord.topicConsumer("earlier", From.offset(1))) {
                 assertThat(Polls.values(1, consumer::poll)).containsExactly("without batches");
             }

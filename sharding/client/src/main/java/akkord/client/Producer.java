@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * into the next one. Thread-safe.
  *
  * <p>It is an idempotent producer that writes to each partition's leader, so a retry stores no record twice. While its node is of an
- * earlier release or has no producer id for it, it writes through that node, and a retry at another node may store records twice.
+ * earlier release, it writes through that node, and a retry at another node may store records twice.
  */
 public final class Producer implements AutoCloseable {
 

@@ -104,7 +104,8 @@ final class WritePlanner {
     private Sequences sequences(TopicLayout layout) {
         if (sequences != null) return sequences;
         if (!layout.hasProducerId())
-            throw new ServerRefusedException(Status.Code.UNIMPLEMENTED, "The node has no producer id now.");
+            throw new ServerRefusedException(
+                    Status.Code.UNAVAILABLE, "The node has got no producer id from the controller.");
         sequences = new Sequences(layout.getProducerId());
         return sequences;
     }
