@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.persistence.journal.file.RaftLogFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,6 +133,30 @@ class JournalDamageTest {
                     assertThat(refused).hasMessageContaining("log_inprogress_0 is damaged");
                 }
             }
+        }
+    }
+
+    @BesideOthers
+    void aLastEntryWhosePagesWereWrittenOutOfOrderIsCutOff() throws Exception {
+        byte[] entry = new byte[2 + 100 * 128 + 4];
+        Arrays.fill(entry, (byte) 8);
+        CRC32C crc = new CRC32C();
+        ByteBuffer.wrap(entry).put((byte) 0x80).put((byte) 100);
+        crc.update(entry, 0, entry.length - 4);
+        ByteBuffer.wrap(entry).putInt(entry.length - 4, (int) crc.getValue());
+        int last = 8 + entry.length;
+        for (int page = 3 * 4096; page < 6 * 4096; page += 4096) {
+            ByteBuffer file = ByteBuffer.allocate(RESERVED_BYTES)
+                    .put("RaftLog1".getBytes(StandardCharsets.US_ASCII))
+                    .put(entry)
+                    .put(entry);
+            Arrays.fill(file.array(), Math.max(last, page), page + 4096, (byte) 0);
+            assertThat(healed(file.array())).hasSize(last);
+
+            file.put(entry);
+            assertThatThrownBy(() -> healed(file.array()))
+                    .as("an entry follows")
+                    .hasMessageContaining("is damaged");
         }
     }
 

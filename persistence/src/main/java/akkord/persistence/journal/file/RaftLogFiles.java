@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks and repairs the Raft log's files where Ratis does not. A file is preallocated with zeros, so a power cut may
- * leave an entry that ends in zeros. Ratis treats that as damage; this class truncates it, since it was never
+ * leave an entry that ends in zeros or lacks a page. Ratis treats that as damage; this class truncates it, since it was never
  * confirmed. Ratis skips the entries after a damaged length that points past the end of the file, and deletes a closed
  * file in which it finds no entry; this class refuses to start instead.
  *
@@ -31,6 +31,7 @@ public final class RaftLogFiles {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
     private static final int CRC_BYTES = 4;
+    private static final int PAGE_BYTES = 4096;
 
     /** Every entry begins with its term: protobuf's field 1. */
     private static final byte FIRST_FIELD = 8;
@@ -124,7 +125,8 @@ public final class RaftLogFiles {
             return;
         }
         boolean endIsZeros = frame < 0 || data <= (long) end + frame - CRC_BYTES;
-        if (!endIsZeros || isFollowedByAnEntry(bytes, end, data) || isOnlyLengthDamaged(bytes, end, data))
+        boolean isUnfinished = endIsZeros || lacksAPage(bytes, end, data);
+        if (!isUnfinished || isFollowedByAnEntry(bytes, end, data) || isOnlyLengthDamaged(bytes, end, data))
             throw new IOException("The journal's log file " + file + " is damaged at byte " + end
                     + ": what follows was confirmed and cannot be read. Restore the journal's folder.");
         LOG.warn("{}: an entry that was being written was cut off at byte {}", file, end);
@@ -132,6 +134,19 @@ public final class RaftLogFiles {
             channel.truncate(end);
             channel.force(true);
         }
+    }
+
+    /**
+     * Whether a page of the entry at {@code at} still has its preallocated zeros, because the disk wrote a later page first. In the first
+     * page only the entry's own bytes count, and a single one does not, since one flipped bit can clear it.
+     */
+    private static boolean lacksAPage(byte[] bytes, int at, int data) {
+        byte[] zeros = new byte[PAGE_BYTES];
+        for (int to = (at / PAGE_BYTES + 1) * PAGE_BYTES; to < data; to += PAGE_BYTES) {
+            int from = Math.max(at, to - PAGE_BYTES);
+            if (to - from > 1 && Arrays.equals(bytes, from, to, zeros, 0, to - from)) return true;
+        }
+        return false;
     }
 
     /** Whether only the checksum is incomplete, so that the entry can be kept. */
