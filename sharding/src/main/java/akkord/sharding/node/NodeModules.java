@@ -1,6 +1,7 @@
 package akkord.sharding.node;
 
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.services.mirror.MirrorServices;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.OwnServices;
@@ -12,6 +13,7 @@ import akkord.protocol.services.wiring.ServiceParts;
 /** The modules that bring a node's services. The node uses them directly; doors get only {@link #forDoors}. */
 final class NodeModules {
 
+    final Fetch fetch;
     final CoreServices core;
     final QueueServices queues;
     final MirrorServices mirrors;
@@ -22,6 +24,7 @@ final class NodeModules {
     NodeModules(ActorSystem<?> system, DoorContext context) {
         this.context = context;
         ServiceParts parts = new ServiceParts(system, context, this::forDoors);
+        fetch = parts.fetch;
         queues = new QueueServices(parts);
         mirrors = new MirrorServices(parts);
         sql = new SqlServices(parts);

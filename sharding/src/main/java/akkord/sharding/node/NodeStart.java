@@ -18,7 +18,6 @@ import akkord.persistence.store.ObjectStore;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.config.TopicName;
-import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.memory.MemoryMetrics;
 import akkord.protocol.memory.NodeMemory;
@@ -208,7 +207,8 @@ final class NodeStart {
         countReplicatedState(checked.cache(), planes.actors());
         AtomicBoolean portsOpen = new AtomicBoolean();
         startCoordinators(checked, planes, image, portsOpen::get);
-        openPartitions(checked, planes, image);
+        openPartitions(checked, planes, image, new MovedLogs(request -> doors.modules()
+                .thenCompose(built -> built.fetch.fetch(request))));
         List<Door.Open> open = doors.open(steps);
         portsOpen.set(true);
         for (Door.Open door : open) planes.membership().whenAddressIsLeft(door::disconnect);
@@ -486,25 +486,27 @@ final class NodeStart {
         });
     }
 
-    private void openPartitions(Checked checked, Planes planes, MetadataImage image) {
+    private void openPartitions(Checked checked, Planes planes, MetadataImage image, MovedLogs moved) {
         CompletionStage<Integer> open = planes.partitions().open(image);
         if (planes.partitions().servesWhileOpening(image)) {
             LOG.info("this node has many replicas, and serves while it opens them");
             planes.catchUp().awaitLogs(open);
-            open.thenAcceptAsync(count -> allOpened(checked, planes, count), BESIDE)
+            open.thenAcceptAsync(count -> allOpened(checked, planes, moved, count), BESIDE)
                     .whenComplete((noted, failure) -> {
                         if (failure == null) LOG.info("all replicas are open");
                         else LOG.warn("all replicas are open, but the next start will not know it", failure);
                     });
         } else {
-            allOpened(checked, planes, steps.awaitOpen(open));
+            allOpened(checked, planes, moved, steps.awaitOpen(open));
         }
     }
 
-    private void allOpened(Checked checked, Planes planes, int count) {
+    private void allOpened(Checked checked, Planes planes, MovedLogs moved, int count) {
         if (planes.logs().isRecovered()) checked.notes().logsAreWhole();
         MetadataImage image = checked.cache().image();
-        BESIDE.execute(() -> tidy(planes.logs(), image, planes.control().link(), checked.notes()));
+        BESIDE.execute(() -> StrayLogs.clear(
+                planes.logs(), settings.nodeId(), image, planes.control().link(), moved));
+        BESIDE.execute(() -> flushEarlierWrites(planes.logs(), checked.notes()));
         LOG.debug("{} partitions are open", count);
     }
 
@@ -584,9 +586,8 @@ final class NodeStart {
         }
     }
 
-    /** Deletes stray logs and flushes the previous process's writes. The node serves meanwhile. */
-    private void tidy(NodeLogs logs, MetadataImage image, ControllerAccess controller, ProcessNotes ofThisProcess) {
-        StrayLogs.clear(logs, settings.nodeId(), image, controller);
+    /** Flushes the previous process's writes. The node serves meanwhile. */
+    private static void flushEarlierWrites(NodeLogs logs, ProcessNotes ofThisProcess) {
         if (!ofThisProcess.awaitsDisk()) return;
         try {
             if (logs.forceAll()) ofThisProcess.isOnDisk();

@@ -9,6 +9,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.sharding.reconcile.StrayFolders;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -32,14 +33,16 @@ final class StrayLogs {
      *
      * @param image the metadata once the replicas are open
      */
-    static void clear(NodeLogs logs, int nodeId, MetadataImage image, ControllerAccess controller) {
+    static void clear(NodeLogs logs, int nodeId, MetadataImage image, ControllerAccess controller, MovedLogs moved) {
         try {
             logs.forgetAbsent();
             List<StrayLog> strays = logs.strays();
             Set<TopicId> deleted = deleted(strays, controller);
+            List<StrayLog> elsewhere = new ArrayList<>();
             for (StrayLog stray : strays) {
                 switch (StrayFolders.of(stray.partition(), stray.topic(), stray.lastEpoch(), nodeId, image, deleted)) {
                     case DELETE -> logs.delete(stray);
+                    case MOVED -> elsewhere.add(stray);
                     case KEEP ->
                         LOG.warn(
                                 "{} is kept, but the cluster knows nothing of these records: remove it if they are not needed",
@@ -47,6 +50,7 @@ final class StrayLogs {
                     case ASSIGNED -> LOG.debug("{} is not open yet", stray.folder());
                 }
             }
+            moved.deleteCopied(elsewhere, logs::delete);
         } catch (IOException e) {
             LOG.warn("not all logs that this node need not keep are deleted: the next start tries again", e);
         }

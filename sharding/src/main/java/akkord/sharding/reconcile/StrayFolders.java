@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * is not needed. The operator decides about the rest, so that a loss of metadata does not also delete the records.
  */
 public enum StrayFolders {
-    /** Its topic was deleted, or the partition moved to other nodes, while this node was away. */
+    /** Its topic was deleted while this node was away. */
     DELETE,
+    /** The partition is on other nodes. The folder is deleted once their leader shows that it has the records. */
+    MOVED,
     /** The cluster does not know its topic, or not the epochs of its records. */
     KEEP,
     /** The partition is assigned to this node, and a replica will open the folder. */
@@ -44,7 +46,7 @@ public enum StrayFolders {
      */
     private static StrayFolders of(TopicImage topic, int partition, int lastEpoch, int nodeId) {
         if (isReplica(topic, partition, nodeId)) return ASSIGNED;
-        return lastEpoch >= topic.partitions().get(partition).leaderEpoch() ? KEEP : DELETE;
+        return lastEpoch >= topic.partitions().get(partition).leaderEpoch() ? KEEP : MOVED;
     }
 
     private static boolean isReplica(TopicImage topic, int partition, int nodeId) {

@@ -45,7 +45,7 @@ class StrayFoldersTest {
     @Test
     void whatTheClusterKnowsToBeGoneOrElsewhereGoes() {
         assertThat(of(0, DELETED)).isEqualTo(StrayFolders.DELETE);
-        assertThat(of(1, ORDERS)).isEqualTo(StrayFolders.DELETE);
+        assertThat(of(1, ORDERS)).isEqualTo(StrayFolders.MOVED);
     }
 
     @Test

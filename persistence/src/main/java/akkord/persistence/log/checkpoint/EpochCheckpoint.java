@@ -53,6 +53,12 @@ public final class EpochCheckpoint {
         return last == null ? -1 : last.getKey();
     }
 
+    /** The first offset of the latest epoch; -1 if there is none. */
+    public long latestEpochStart() {
+        Map.Entry<Integer, Long> last = starts.lastEntry();
+        return last == null ? -1 : last.getValue();
+    }
+
     /**
      * Records that the batch at {@code offset} was written in {@code epoch}. Returns whether that starts a new epoch.
      */

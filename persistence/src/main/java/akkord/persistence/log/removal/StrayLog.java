@@ -18,10 +18,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topic its topic id; null if the folder has none
  * @param lastEpoch the highest leader epoch in its checkpoint; -1 if none
+ * @param lastEpochStart the first offset of that epoch
  * @param setAside whether it was renamed, because a new topic took its name or because it was damaged
  */
 public record StrayLog(
-        Path folder, TopicPartition partition, @Nullable TopicId topic, int lastEpoch, boolean setAside) {
+        Path folder,
+        TopicPartition partition,
+        @Nullable TopicId topic,
+        int lastEpoch,
+        long lastEpochStart,
+        boolean setAside) {
 
     /** The suffix of a log whose topic was recreated, or whose records may exist nowhere else. */
     static final String SET_ASIDE_SUFFIX = "-stray";
@@ -46,6 +52,12 @@ public record StrayLog(
         TopicPartition partition = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
         EpochCheckpoint epochs = EpochCheckpoint.read(folder, Force.DISK);
         int lastEpoch = epochs == null ? -1 : epochs.latestEpoch();
-        return new StrayLog(folder, partition, TopicIdFile.read(folder), lastEpoch, name.group(3) != null);
+        return new StrayLog(
+                folder,
+                partition,
+                TopicIdFile.read(folder),
+                lastEpoch,
+                epochs == null ? -1 : epochs.latestEpochStart(),
+                name.group(3) != null);
     }
 }
