@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node's cache of schemas and subjects. Changes reach it through {@link #invalidate}. Entries in use are also refreshed
- * periodically, because a node that was cut off has missed invalidations.
+ * periodically, because the node that sends an invalidation may die first.
  */
 public final class SchemaCache implements SchemaLookup {
 

@@ -6,7 +6,6 @@ import akkord.actors.schema.PersistentRegistry;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
-import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metrics.Family;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.schema.SchemaCache;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +43,7 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private final Node node;
+    private final Executor afterPause;
     private final Config config;
     private final Duration timeout;
     private final int requestsMax;
@@ -53,6 +54,7 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
 
     public RegistryLink(ActorSystem<?> system, Node node) {
         this.node = node;
+        afterPause = task -> system.scheduler().scheduleOnce(RETRY_PAUSE, task, system.executionContext());
         config = system.settings().config().getConfig(SETTINGS);
         timeout = config.getDuration("request-timeout");
         requestsMax = config.getInt("requests-max");
@@ -167,11 +169,11 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
         MetadataImage image = node.metadata().image();
         if (!image.allows(Feature.SCHEMA_REGISTRY)) return CompletableFuture.completedFuture(null);
         Duration atMost = config.getDuration("invalidation-timeout");
-        return CompletableFuture.allOf(image.nodes().values().stream()
-                .filter(other -> other.id() == node.id() || other.status() == NodeStatus.UP)
-                .map(other -> host.<Invalidated>ask(
-                                other.id(), atMost, replyTo -> new Invalidate(subjects, ids, replyTo))
-                        .handle((done, silent) -> true))
-                .toArray(CompletableFuture[]::new));
+        return new Invalidation(
+                        node.metadata()::image,
+                        other ->
+                                host.<Invalidated>ask(other, atMost, replyTo -> new Invalidate(subjects, ids, replyTo)),
+                        afterPause)
+                .deliver(node.id());
     }
 }
