@@ -19,10 +19,12 @@ import akkord.actors.partition.core.ReplicaTimes;
 import akkord.actors.partition.fetch.WaitingReaders;
 import akkord.actors.partition.replication.Assignment;
 import akkord.actors.partition.storage.ReplicaLog;
+import akkord.persistence.log.checkpoint.CopyEpochFile;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metrics.TopicTraffic;
+import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.time.SteadyTime;
@@ -105,6 +107,7 @@ final class Replica {
         timer.reset();
         readers.logEndsAt(newLog.logEndOffset());
         core.on(logOpened(newLog), SteadyTime.millis());
+        if (role.image().isBeingReassigned()) core.copiedIn(CopyEpochFile.read(newLog.folder()));
         step(role);
     }
 
@@ -163,7 +166,7 @@ final class Replica {
         if (effect instanceof Answer answer) answer.replyTo().send(answer.result());
         else if (effect instanceof HighWatermarkMoved moved) readers.highWatermarkMoved(moved.from(), moved.to());
         else if (effect instanceof Flush flush) log.flush(flush.upToOffset());
-        else if (effect instanceof Follow follow) follower.follow(follow.position());
+        else if (effect instanceof Follow follow) follow(follow.position());
         else if (effect instanceof StopFollowing) follower.stopFollowing();
         else if (effect instanceof AnswerDeletion deletion) Replies.send(deletion.replyTo(), deletion.result());
         else if (effect instanceof LeadershipChanged) leadershipChanged();
@@ -171,6 +174,16 @@ final class Replica {
         else if (effect instanceof ReportReturn report) controller.reportReturn(report, log.opening());
         else if (effect instanceof ReportDamage report) controller.reportDamage(report);
         else step(follower.changeLog(effect));
+    }
+
+    /** The core fetches only after it has emptied a log that may be left from an earlier time as a replica. */
+    private void follow(FetchPosition position) {
+        ReplicaLog open = log.get();
+        if (open != null && core.copiesInNewEpoch()) {
+            CopyEpochFile.write(open.folder(), position.leaderEpoch());
+            core.copiedIn(position.leaderEpoch());
+        }
+        follower.follow(position);
     }
 
     /** Unwritten appends are refused after those that waited for acknowledgement, so producers get responses in order. */

@@ -42,7 +42,7 @@ final class KeyMapping {
         for (ClosedSegment one : segments) {
             if (one.endOffset() <= from || isFull()) continue;
             AbortedBatches aborted = new AbortedBatches(log, one.endOffset());
-            try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), budget.halfBuffer(), budget.rate())) {
+            try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), budget)) {
                 while (scan.next() && !isFull()) {
                     ByteBuffer batches = scan.batches();
                     boolean isAborted = aborted.has(batches, scan.at());

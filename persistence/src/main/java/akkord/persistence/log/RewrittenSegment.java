@@ -72,7 +72,7 @@ final class RewrittenSegment {
     private void copy(ClosedSegment one, BatchRule survivors, LogReader log) throws IOException {
         boolean isLast = one == group.get(group.size() - 1);
         AbortedBatches aborted = new AbortedBatches(log, one.endOffset());
-        try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), budget.halfBuffer(), budget.rate())) {
+        try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), budget)) {
             while (scan.next()) {
                 ByteBuffer batches = scan.batches();
                 switch (survivors.of(batches, scan.at(), aborted.has(batches, scan.at()))) {
@@ -108,7 +108,7 @@ final class RewrittenSegment {
     /** Starts the replacement and copies the batches before the first change. */
     private void beginAt(ClosedSegment from, long position) throws IOException {
         begin();
-        try (SegmentScan before = new SegmentScan(from.segment(), position, budget.halfBuffer(), budget.rate())) {
+        try (SegmentScan before = new SegmentScan(from.segment(), 0, position, budget.halfBuffer(), budget.rate())) {
             while (before.next()) keep(before.batches(), before.at(), before.size());
         }
     }

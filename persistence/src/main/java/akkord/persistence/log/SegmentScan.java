@@ -24,6 +24,7 @@ final class SegmentScan implements AutoCloseable {
     private final long end;
     private final int readBytes;
     private final DiskRate rate;
+    private int inMemoryMax = BATCH_IN_MEMORY_MAX;
     private ByteBuffer chunk;
     private ByteBuffer batches;
     private long chunkPosition;
@@ -31,8 +32,10 @@ final class SegmentScan implements AutoCloseable {
     private int at;
     private int size;
 
-    SegmentScan(Segment segment, long end, int readBytes, DiskRate rate) throws IOException {
-        this(segment, 0, end, readBytes, rate);
+    /** A scan for compaction, which needs each batch that fits its budget in an array. */
+    SegmentScan(Segment segment, long end, CompactionBudget budget) throws IOException {
+        this(segment, 0, end, budget.halfBuffer(), budget.rate());
+        inMemoryMax = Math.max(BATCH_IN_MEMORY_MAX, budget.decompressedBytesMax());
     }
 
     /**
@@ -100,7 +103,7 @@ final class SegmentScan implements AutoCloseable {
         }
         at = 0;
         if (end - position < bytes) throw damaged(BatchFault.TRUNCATED);
-        if (bytes > BATCH_IN_MEMORY_MAX) {
+        if (bytes > inMemoryMax) {
             rate.take(bytes);
             batches = file.channel().map(FileChannel.MapMode.READ_ONLY, position, bytes);
             return;

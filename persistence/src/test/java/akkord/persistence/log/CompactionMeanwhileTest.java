@@ -261,6 +261,33 @@ class CompactionMeanwhileTest {
         }
     }
 
+    @Test
+    void aLargeBatchThatFitsTheBudgetIsCompactedAndItsTombstoneRemoved() throws IOException {
+        TopicSettings soon = TestLogs.settings(
+                "segment.bytes",
+                "2000",
+                "cleanup.policy",
+                "compact",
+                "min.cleanable.dirty.ratio",
+                "0",
+                "delete.retention.ms",
+                "0");
+        try (LogEnvironment environment = TestLogs.environment(data, force)) {
+            PartitionLog log = environment.openLog(TestLogs.PARTITION, TestLogs.TOPIC, soon);
+            for (Keyed one : List.of(new Keyed(0, "gone", "v".repeat(17 << 20), 1), new Keyed(1, "gone", null, 2)))
+                log.append(new ByteBuffer[] {KeyedRecords.batch(List.of(one), BatchCompression.NONE, 0)}, 0);
+            for (int pass = 0; pass < 3; pass++) {
+                write(log, 50);
+                compact(
+                        log,
+                        new CompactionBudget(1 << 20, 0.9, 1 << 16, 18 << 20, DiskRate.of(() -> Double.MAX_VALUE)));
+            }
+            assertThat(KeyedRecords.committed(log, 0, log.logEndOffset()))
+                    .extracting(Keyed::key)
+                    .doesNotContain("gone");
+        }
+    }
+
     /** A node counts for all of its logs, and each start goes on from where a log was. */
     @Test
     void aLogIsThereHoweverOftenTheNodeHasCompacted() throws IOException {

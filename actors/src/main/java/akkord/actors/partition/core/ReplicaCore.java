@@ -80,6 +80,7 @@ public final class ReplicaCore {
     private boolean flushing;
     private boolean cutOff;
     private boolean compacts;
+    private int copyEpoch = -1;
 
     /**
      * Caps the result of a flush that was running when the log was truncated: it does not cover records written
@@ -145,6 +146,21 @@ public final class ReplicaCore {
     /** Applies from the next event. */
     public void cleanupPolicy(CleanupPolicy policy) {
         compacts = policy.compacts();
+    }
+
+    /**
+     * Notes that the log has been fetched into in this leader epoch, also by an earlier process. Removing a replica begins a new epoch, so
+     * the copy can continue while that one lasts.
+     */
+    public void copiedIn(int leaderEpoch) {
+        copyEpoch = leaderEpoch;
+    }
+
+    /** Whether a compacted log is being copied here in an epoch that {@link #copiedIn} has not got yet. */
+    public boolean copiesInNewEpoch() {
+        return compacts
+                && state.leaderEpoch() != copyEpoch
+                && state.image().addingReplicas().contains(nodeId);
     }
 
     public ReplicaCompaction compaction() {
@@ -252,7 +268,9 @@ public final class ReplicaCore {
         Role role = image.leader() == nodeId && reopened.takesPart() ? Role.LEADER : Role.FOLLOWER;
         state = state.assigned(role, image, assigned.minInsyncReplicas());
         follower.assigned();
-        follower.checkLog(compacts && rules.mayHaveBeenRemoved(before.image(), image, nodeId), state);
+        follower.checkLog(
+                compacts && image.leaderEpoch() != copyEpoch && rules.mayHaveBeenRemoved(before.image(), image, nodeId),
+                state);
         compaction.assigned(before, state);
         if (role == Role.LEADER) lead(before);
         else leader = null;

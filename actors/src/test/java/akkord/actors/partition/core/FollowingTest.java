@@ -11,6 +11,7 @@ import akkord.actors.partition.core.ReplicaEffect.Follow;
 import akkord.actors.partition.core.ReplicaEffect.RestartAt;
 import akkord.actors.partition.core.ReplicaEffect.StopFollowing;
 import akkord.actors.partition.core.ReplicaEffect.TruncateTo;
+import akkord.protocol.config.CleanupPolicy;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.LogReader.EpochEnd;
@@ -31,6 +32,23 @@ class FollowingTest {
         assertThat(replica.watermark()).isEqualTo(12);
         replicated(position(2, 5, 14, 5), 14, 5, 20);
         assertThat(replica.watermark()).as("not beyond its own log").isEqualTo(14);
+    }
+
+    @Test
+    void aCompactedCopyContinuesAfterARestartOnlyInTheSameLeaderEpoch() {
+        assertThat(afterRestartOfACopy(5)).contains(new Follow(position(2, 5, 10, 3)));
+        assertThat(afterRestartOfACopy(6)).hasAtLeastOneElementOfType(ReplicaEffect.RestartAt.class);
+    }
+
+    private static List<ReplicaEffect> afterRestartOfACopy(int leaderEpoch) {
+        CoreFixture copy = opened(Durability.PAGE_CACHE, 10, 3, 6);
+        copy.core.cleanupPolicy(new CleanupPolicy(true, true));
+        copy.core.copiedIn(5);
+        copy.on(new ReplicaEvent.Assigned(
+                new PartitionImage(
+                        2, leaderEpoch, 9, List.of(2, 1), List.of(2), List.of(), List.of(), List.of(1), List.of()),
+                1));
+        return copy.effects;
     }
 
     @Test
