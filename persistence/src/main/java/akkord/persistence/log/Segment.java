@@ -1,6 +1,7 @@
 package akkord.persistence.log;
 
 import akkord.persistence.log.batch.AbortedEntry;
+import akkord.persistence.log.batch.MaxTimestamps;
 import akkord.persistence.log.file.FileCache;
 import akkord.persistence.log.file.Force;
 import akkord.persistence.log.file.LogFiles;
@@ -103,7 +104,7 @@ final class Segment {
                     indexes.add(
                             RecordBatch.baseOffset(buffer, at),
                             RecordBatch.lastOffset(buffer, at),
-                            RecordBatch.maxTimestamp(buffer, at),
+                            MaxTimestamps.of(buffer, at),
                             position,
                             batchBytes);
                     if (RecordBatch.isControl(buffer, at)) aborted.add(AbortedEntry.of(buffer, at));

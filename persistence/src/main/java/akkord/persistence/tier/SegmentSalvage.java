@@ -1,5 +1,6 @@
 package akkord.persistence.tier;
 
+import akkord.persistence.log.batch.MaxTimestamps;
 import akkord.persistence.store.ObjectStore;
 import akkord.persistence.store.StoreException;
 import akkord.persistence.tier.SegmentIndex.Chunk;
@@ -79,7 +80,7 @@ final class SegmentSalvage {
         long maxTimestamp = -1;
         int at = 0;
         for (; isIntact(bytes, at, below); at += RecordBatch.sizeInBytes(bytes, at)) {
-            maxTimestamp = Math.max(maxTimestamp, RecordBatch.maxTimestamp(bytes, at));
+            maxTimestamp = Math.max(maxTimestamp, MaxTimestamps.of(bytes, at));
             next = RecordBatch.lastOffset(bytes, at) + 1;
             followsIntactBatch = true;
             if (RecordBatch.isTransactional(bytes, at)) noteTransaction(bytes, at);

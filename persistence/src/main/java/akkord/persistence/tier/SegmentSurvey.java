@@ -1,5 +1,6 @@
 package akkord.persistence.tier;
 
+import akkord.persistence.log.batch.MaxTimestamps;
 import akkord.persistence.log.file.DiskRate;
 import akkord.persistence.log.producers.ProducerEntry;
 import akkord.persistence.log.producers.ProducerSnapshot;
@@ -93,7 +94,7 @@ final class SegmentSurvey {
         long maxTimestamp = -1;
         while (buffer.limit() - at >= RecordBatch.HEADER_BYTES && sizeAt(buffer, at) <= buffer.limit() - at) {
             addBatch(buffer, at);
-            maxTimestamp = Math.max(maxTimestamp, RecordBatch.maxTimestamp(buffer, at));
+            maxTimestamp = Math.max(maxTimestamp, MaxTimestamps.of(buffer, at));
             at += RecordBatch.sizeInBytes(buffer, at);
         }
         long baseOffset = RecordBatch.baseOffset(buffer, 0);

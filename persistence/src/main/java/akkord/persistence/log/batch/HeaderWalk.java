@@ -72,8 +72,12 @@ public final class HeaderWalk {
         return RecordBatch.partitionLeaderEpoch(chunk, at);
     }
 
-    public long maxTimestamp() {
-        return RecordBatch.maxTimestamp(chunk, at);
+    public long maxTimestamp() throws IOException {
+        if (!MaxTimestamps.needsRecords(chunk, at)) return RecordBatch.maxTimestamp(chunk, at);
+        ByteBuffer batch = ByteBuffer.allocate(size());
+        while (batch.hasRemaining())
+            if (channel.read(batch, position + batch.position()) < 0) throw bad("the file is shorter than it was");
+        return MaxTimestamps.of(batch, 0);
     }
 
     public int crc() {
