@@ -178,18 +178,23 @@ final class ConsumerHeartbeats {
                 && beat.owned() != null;
     }
 
-    private Reconciliation.Report report(ConsumerHeartbeat beat) {
+    private Reconciliation.Report report(ConsumerHeartbeat beat, ConsumerMember member) {
         String id = beat.memberId();
         if (beat.memberEpoch() == ConsumerHeartbeat.JOINS) return Reconciliation.Report.allThereIs(Set.of());
         // Kafka's client reports its owned partitions once, after it has applied an assignment, and omits them until
         // then
         boolean heard = !isFullRequest(beat);
         boolean speaks = beat.owned() != null;
+        boolean repeats = liveness.keepsRepeating(
+                id,
+                !heard
+                        && !member.revoking().isEmpty()
+                        && TopicIdPartitions.each(member.assigned()).equals(liveness.reads(id)));
         return new Reconciliation.Report(
                 liveness.reads(id),
                 liveness.taken(id),
                 heard && speaks,
-                heard && !speaks && liveness.mayStaySilent(id),
+                repeats || (heard && !speaks && liveness.mayStaySilent(id)),
                 false);
     }
 
@@ -214,7 +219,7 @@ final class ConsumerHeartbeats {
     private void serve(ConsumerHeartbeat beat, boolean tellAll, Consumer<ConsumerHeartbeatSeen> to, long now) {
         String id = beat.memberId();
         ConsumerMember before = Objects.requireNonNull(state.consumers().find(id), "a member is served");
-        ConsumerMember after = reconciliation.next(before, report(beat));
+        ConsumerMember after = reconciliation.next(before, report(beat, before));
         if (!after.equals(before)) {
             out.emit(new ConsumerMemberKept(after));
             timeline.moved(before, after, now);

@@ -379,4 +379,15 @@ class ConsumerHeartbeatTest {
         assertThat(b.beat()).isEqualTo("t2 t3");
         assertThat(a.epoch).isEqualTo(2);
     }
+
+    @Test
+    void aMemberThatRepeatsAllFieldsGivesUpPartitionsThatItHasNotRead() {
+        a.join("t");
+        b.join("t");
+        assertThat(a.beat()).isEqualTo("t0 t1");
+
+        for (int i = 0; i < 5; i++) a.doneAndAll("t");
+
+        assertThat(b.beat()).isEqualTo("t2 t3");
+    }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Liveness {
 
     private static final long NEVER = Long.MAX_VALUE;
+    private static final int REPEATS_MAX = 3;
 
     private static final class Tracker {
         private final Session session = new Session();
@@ -26,6 +27,7 @@ public final class Liveness {
         private final Set<TopicIdPartition> taken = new HashSet<>();
         private boolean mayStaySilent;
         private boolean mayJoinAgain;
+        private int repeats;
     }
 
     private final Map<String, Tracker> trackers = new HashMap<>();
@@ -119,6 +121,17 @@ public final class Liveness {
     public boolean mayStaySilent(String id) {
         Tracker tracker = trackers.get(id);
         return tracker != null && tracker.mayStaySilent;
+    }
+
+    /**
+     * Counts consecutive full requests that confirm a pending revocation, and returns true for every third. A full request does not show
+     * that the member has got the last response, and some clients send no other kind.
+     */
+    public boolean keepsRepeating(String id, boolean isSuchRequest) {
+        Tracker tracker = trackers.get(id);
+        if (tracker == null) return false;
+        tracker.repeats = isSuchRequest ? tracker.repeats % REPEATS_MAX + 1 : 0;
+        return tracker.repeats == REPEATS_MAX;
     }
 
     /** Sets the revocation deadline, unless an earlier one is pending. */
