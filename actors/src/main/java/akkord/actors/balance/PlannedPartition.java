@@ -30,7 +30,8 @@ final class PlannedPartition {
         this.name = new TopicPartition(topic.name(), number);
         this.image = topic.partitions().get(number);
         this.load = survey.loads().of(id);
-        this.replicasWanted = ReplicaGoals.of(topic, survey.settings().safeReplicas());
+        this.replicasWanted = ReplicaGoals.of(
+                topic, survey.image().topics(), survey.settings().safeReplicas());
         this.topicReplicas = topicReplicas;
     }
 

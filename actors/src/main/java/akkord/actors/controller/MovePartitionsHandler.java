@@ -38,7 +38,7 @@ final class MovePartitionsHandler implements CommandHandler<MovePartitions, Part
         Leadership leadership = Leadership.now(state, rules, replicaRules);
         List<Boolean> made = new ArrayList<>();
         for (PartitionMove move : command.moves())
-            made.add(allowed && make(move, receivers, settings, leadership, changed));
+            made.add(allowed && make(move, state, receivers, settings, leadership, changed));
         if (changed.isEmpty()) return Decision.nothing(new PartitionsMoved(made, state.version()));
         return new Decision<>(
                 new PartitionsChanged(changed.changes(), "for balance"),
@@ -47,6 +47,7 @@ final class MovePartitionsHandler implements CommandHandler<MovePartitions, Part
 
     private static boolean make(
             PartitionMove move,
+            ControllerState state,
             Set<Integer> receivers,
             BalanceSettings settings,
             Leadership leadership,
@@ -56,7 +57,8 @@ final class MovePartitionsHandler implements CommandHandler<MovePartitions, Part
         PartitionImage before = changed.partition(topic, move.partition());
         if (before == null || before.partitionEpoch() != move.partitionEpoch()) return false;
         if (before.isBeingReassigned() && !before.balancing()) return false;
-        if (!keepsCopies(before, move.target(), ReplicaGoals.of(topic, settings.safeReplicas()))) return false;
+        if (!keepsCopies(before, move.target(), ReplicaGoals.of(topic, state.topics(), settings.safeReplicas())))
+            return false;
         if (!receivers.containsAll(ReplicaRules.without(move.target(), before.replicas()))) return false;
         changed.put(
                 topic,

@@ -1,7 +1,9 @@
 package akkord.protocol.metadata;
 
+import akkord.protocol.config.TopicName;
 import akkord.protocol.config.TopicSettings;
 import java.util.List;
+import java.util.Map;
 
 /** How many replicas durable queues and the topics that Akkord creates for itself should have. */
 public final class ReplicaGoals {
@@ -22,9 +24,22 @@ public final class ReplicaGoals {
      *
      * @param safeFactor {@link akkord.protocol.config.BrokerSettings#safeReplicationFactor}
      */
-    public static int of(TopicImage topic, int safeFactor) {
+    public static int of(TopicImage topic, Map<String, TopicImage> all, int safeFactor) {
         if (topic.replicasWanted() > 0) return topic.replicasWanted();
-        return InternalTopics.includes(topic) || topic.config().containsKey(TopicSettings.QUEUE_KEY) ? safeFactor : 0;
+        return InternalTopics.includes(topic)
+                        || topic.config().containsKey(TopicSettings.QUEUE_KEY)
+                        || isDefaultOfADoor(topic, all)
+                ? safeFactor
+                : 0;
+    }
+
+    /** Release 0.3.0 recorded no goal for the default topics of STOMP and MQTT. Where MQTT has never run, {@code mqtt} is a plain topic. */
+    private static boolean isDefaultOfADoor(TopicImage topic, Map<String, TopicImage> all) {
+        return switch (topic.name()) {
+            case "amq.topic", "amq.direct" -> true;
+            case "mqtt" -> all.containsKey(TopicName.MQTT_STATE);
+            default -> false;
+        };
     }
 
     /** The sorted names of the topics that have a partition with one replica; none in a cluster of one node. */
