@@ -43,6 +43,9 @@ class ClusterMetricsTest {
             awaitSum(all, "kafka_server_brokertopicmetrics_replicationbytesin_total ", sum -> sum > 0);
             awaitSum(all, "kafka_network_requestmetrics_totaltimems_count{request=\"FetchFollower\"", sum -> sum > 0);
             awaitSum(all, "kafka_controller_kafkacontroller_globalpartitioncount ", sum -> sum == 3);
+            assertThat(all)
+                    .as("dashboards average it")
+                    .noneMatch(node -> Scrape.of(node).text().contains("globalpartitioncount 0"));
             awaitSum(all, "kafka_server_replicamanager_underreplicatedpartitions ", sum -> sum == 0);
             awaitTopics(first, "\"offsets\":\"15\"", "\"silentNodes\":[]");
             awaitSum(all, "kafka_broker_info{", sum -> sum == 3);

@@ -85,7 +85,7 @@ final class NodeMetrics implements Reporter {
                 .over(rows, Row::labels, row -> row.traffic().get(count));
     }
 
-    /** Dashboards add these up over all nodes, so they are 0 on all but one. */
+    /** Dashboards add these up over all nodes, so they are 0 on all but one. Those that some dashboards average are absent instead. */
     private List<Family> cluster() {
         MetadataImage known = context.metadata().image();
         boolean controls = known.controllerNode() == context.nodeId();
@@ -93,15 +93,12 @@ final class NodeMetrics implements Reporter {
         long serving = image.nodes().values().stream()
                 .filter(node -> node.status().serves())
                 .count();
-        return List.of(
+        List<Family> families = new ArrayList<>(List.of(
                 controller("ActiveControllerCount", "1 on the node that runs the controller.", controls ? 1 : 0),
-                controller("ActiveBrokerCount", "Nodes that serve.", serving),
                 controller(
                         "FencedBrokerCount",
                         "Nodes that are down or unreachable.",
                         image.nodes().size() - serving),
-                controller("GlobalTopicCount", "Topics.", image.topics().size()),
-                controller("GlobalPartitionCount", "Partitions.", count(image, partition -> true)),
                 controller(
                         "OfflinePartitionsCount",
                         "Partitions without a leader.",
@@ -109,7 +106,14 @@ final class NodeMetrics implements Reporter {
                 controller(
                         "PreferredReplicaImbalanceCount",
                         "Partitions that their first replica does not lead.",
-                        count(image, partition -> partition.replicas().indexOf(partition.leader()) != 0)));
+                        count(image, partition -> partition.replicas().indexOf(partition.leader()) != 0))));
+        if (controls) {
+            families.add(controller("ActiveBrokerCount", "Nodes that serve.", serving));
+            families.add(
+                    controller("GlobalTopicCount", "Topics.", image.topics().size()));
+            families.add(controller("GlobalPartitionCount", "Partitions.", count(image, partition -> true)));
+        }
+        return families;
     }
 
     private static long count(MetadataImage image, Predicate<PartitionImage> counted) {
