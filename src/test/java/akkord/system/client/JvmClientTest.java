@@ -17,6 +17,7 @@ import akkord.client.TopicConsumer;
 import akkord.client.TransactionalProducer;
 import akkord.protocol.grpc.v1.Compression;
 import akkord.sharding.client.ServerRefusedException;
+import akkord.system.Eventually;
 import akkord.system.kafka.SharedNode;
 import io.grpc.Status;
 import java.time.Duration;
@@ -103,6 +104,21 @@ class JvmClientTest {
             assertThat(Polls.values(2, consumer::poll)).containsExactly("old", "new");
             admin.deleteTopic("jvm-latest");
             refused(Status.Code.NOT_FOUND, () -> Polls.values(1, consumer::poll));
+        }
+    }
+
+    @Test
+    void aMemberThatStopsPollingLosesItsPartitionsAndJoinsAgainLater() throws Exception {
+        write("jvm-stuck", "one");
+        Subscription subscription = Subscription.of("jvm-stuck", "jvm-stuck");
+        try (GroupConsumer stuck = akkord.groupConsumer(subscription.withMaxPollInterval(Duration.ofSeconds(1)))) {
+            assertThat(Polls.values(1, stuck::poll)).containsExactly("one");
+            Eventually.holds(
+                    "the group is empty",
+                    Duration.ofSeconds(90),
+                    () -> SHARED.node().run("group", "delete", "jvm-stuck").exitCode() == 0);
+
+            assertThat(Polls.values(1, stuck::poll)).containsExactly("one");
         }
     }
 

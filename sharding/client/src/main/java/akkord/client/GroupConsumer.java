@@ -6,6 +6,7 @@ import akkord.protocol.grpc.v1.CommitTransactionOffsetsRequest;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.ConsumeResponse;
 import akkord.protocol.grpc.v1.Delivery;
+import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.Released;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member of a consumer group, which shares partitions with the other members, Kafka's clients among them. Poll, process, commit:
@@ -26,11 +28,15 @@ public final class GroupConsumer implements AutoCloseable {
 
     private final MemberStream member;
     private final Map<TopicPartition, Position> uncommitted = new HashMap<>();
+    private final Duration reportEvery;
+    private Deadline nextReport = Deadline.after(Duration.ZERO);
     private Assigned assigned = Assigned.getDefaultInstance();
     private boolean hasLostPositions;
 
     GroupConsumer(Failover cluster, Subscription subscription) {
-        member = new MemberStream(cluster, subscription.join(Delivery.DELIVERY_AT_LEAST_ONCE), this::losePartitions);
+        JoinConsumers join = subscription.join(Delivery.DELIVERY_AT_LEAST_ONCE);
+        reportEvery = Duration.ofMillis(join.getMaxPollIntervalMs()).dividedBy(4);
+        member = new MemberStream(cluster, join, this::losePartitions);
     }
 
     /**
@@ -41,16 +47,29 @@ public final class GroupConsumer implements AutoCloseable {
         Deadline deadline = Deadline.after(timeout);
         List<ConsumerRecord> records = new ArrayList<>();
         FurtherAnswers further = new FurtherAnswers();
-        ConsumeResponse answer = member.poll(deadline);
+        ConsumeResponse answer = next(deadline);
         while (answer != null) {
             if (answer.hasAssigned()) assigned = answer.getAssigned();
             if (answer.hasRevoked()) release();
             for (PartitionRecords part : answer.getRecords().getPartitionsList()) take(part, records);
-            answer = records.isEmpty()
-                    ? member.poll(deadline)
-                    : member.pollMore(ConsumeResponse.SayCase.RECORDS, further);
+            answer = records.isEmpty() ? next(deadline) : member.pollMore(ConsumeResponse.SayCase.RECORDS, further);
         }
         return records;
+    }
+
+    /** Waits for the next response. With a maximum poll interval, empty commits tell the node meanwhile that the member polls. */
+    private @Nullable ConsumeResponse next(Deadline deadline) throws InterruptedException {
+        if (reportEvery.isZero()) return member.poll(deadline);
+        while (true) {
+            if (nextReport.isOver()) {
+                nextReport = Deadline.after(reportEvery);
+                if (assigned.getGeneration() > 0)
+                    member.send(ConsumeRequest.newBuilder()
+                            .setCommit(CommitPositions.newBuilder().setGeneration(assigned.getGeneration())));
+            }
+            ConsumeResponse answer = member.poll(nextReport.leftNanos() < deadline.leftNanos() ? nextReport : deadline);
+            if (answer != null || deadline.isOver()) return answer;
+        }
     }
 
     private void take(PartitionRecords part, List<ConsumerRecord> records) {

@@ -36,6 +36,12 @@ public final class Subscription {
         return new Subscription(join.toBuilder().setSessionTimeoutMs(Math.toIntExact(timeout.toMillis())));
     }
 
+    /** A member of a consumer group that neither polls nor commits for this long loses its partitions. By default there is no limit. */
+    public Subscription withMaxPollInterval(Duration interval) {
+        // GroupConsumer reports its polls only once in a quarter of the node's limit.
+        return new Subscription(join.toBuilder().setMaxPollIntervalMs(Math.toIntExact(interval.toMillis() * 4 / 3)));
+    }
+
     /** How many unacknowledged records a member of a queue may have. Default 500. */
     public Subscription withMaxRecords(int records) {
         return new Subscription(join.toBuilder().setMaxRecords(records));

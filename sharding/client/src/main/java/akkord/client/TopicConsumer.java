@@ -152,6 +152,7 @@ public final class TopicConsumer implements AutoCloseable {
             FetchRequest request = FetchRequest.newBuilder()
                     .addAllPartitions(fetches(Start::hasLatest))
                     .setUntilEnd(true)
+                    .setExactEnd(true)
                     .build();
             try (AnswerStream<FetchRequest, FetchResponse> ends = cluster.node().fetchStream(request)) {
                 for (PartitionRecords part : Failover.awaitAnswer(ends).getPartitionsList()) {

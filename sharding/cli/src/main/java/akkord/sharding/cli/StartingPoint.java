@@ -16,7 +16,7 @@ public interface StartingPoint {
     StartingPoint EARLIEST = partition ->
             Start.newBuilder().setEarliest(Earliest.getDefaultInstance()).build();
     /** The partition's end offset when it was described, if known, so that the position does not move later. */
-    StartingPoint LATEST = partition -> partition.hasHighWatermark()
+    StartingPoint LATEST = partition -> partition.hasHighWatermark() && !partition.getEndUnknown()
             ? Start.newBuilder().setOffset(end(partition)).build()
             : Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
 

@@ -152,6 +152,11 @@ public record TopicCalls(CallerServices services) {
         });
     }
 
+    /** The log bounds of the partitions whose leaders respond and know what is committed. */
+    public CompletionStage<Map<TopicPartition, Bounds>> knownBounds(Collection<TopicPartition> partitions) {
+        return bounds(partitions, FetchRequest.newBuilder().setExactEnd(true));
+    }
+
     /** Fails unless all leaders answer. */
     public CompletionStage<Map<TopicPartition, Bounds>> allBounds(Collection<TopicPartition> partitions) {
         return bounds(partitions).thenApply(bounds -> complete(partitions, bounds));
@@ -159,8 +164,7 @@ public record TopicCalls(CallerServices services) {
 
     /** Fails unless all leaders answer and know what is committed, so the bounds include every acknowledged record. */
     public CompletionStage<Map<TopicPartition, Bounds>> exactBounds(Collection<TopicPartition> partitions) {
-        return bounds(partitions, FetchRequest.newBuilder().setExactEnd(true))
-                .thenApply(bounds -> complete(partitions, bounds));
+        return knownBounds(partitions).thenApply(bounds -> complete(partitions, bounds));
     }
 
     private static Map<TopicPartition, Bounds> complete(

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows a topic for one client with a sequence of FetchStreams. A new fetch starts when a partition was refused, when the topic has
@@ -52,6 +53,10 @@ final class TopicTail {
     /** The partition that was read last comes last in the next fetch, so that a busy partition does not starve the others. */
     private final Map<TopicPartition, Long> readAt = new HashMap<>();
 
+    /** The leaders whose turn is still to come. While the client is behind, the nearest leader would otherwise fill every fetch. */
+    private final Queue<Integer> turns = new ArrayDeque<>();
+
+    private boolean isBehind;
     private long reads;
     private volatile CompletionStage<?> handedOn = completedFuture(Done.done());
     private volatile boolean isIncomplete;
@@ -75,7 +80,7 @@ final class TopicTail {
 
     /** The events from the topic's present end on. */
     CompletionStage<Source<TailEvent, NotUsed>> fromEnd(TopicDescription topic) {
-        return topics.allBounds(partitions(topic)).thenApply(all -> {
+        return topics.exactBounds(partitions(topic)).thenApply(all -> {
             all.forEach((partition, bounds) -> position.move(partition.partition(), bounds.end()));
             return events(List.of());
         });
@@ -125,7 +130,10 @@ final class TopicTail {
 
     private Source<Queue<Step>, ?> fetch(TopicDescription topic) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(share.readable(settings.fetchBytes()));
+        Integer turn = nextTurn(topic);
+        request.setUntilEnd(turn != null);
         List<TopicPartition> inTurn = partitions(topic).stream()
+                .filter(partition -> turn == null || turn == leader(topic, partition))
                 .sorted(Comparator.comparing(partition -> readAt.getOrDefault(partition, 0L)))
                 .toList();
         for (TopicPartition partition : inTurn)
@@ -138,8 +146,33 @@ final class TopicTail {
                         .build())
                 .merge(untilOutdated(topic), true)
                 .map(answer -> share.take(answer.getPartitionsList()))
-                .takeWhile(taken -> taken.isAll() && share.bytes() < settings.readAheadBytes(), true)
+                .takeWhile(this::readsOn, true)
                 .map(this::steps);
+    }
+
+    private boolean readsOn(HeldRecords.Taken taken) {
+        boolean hasRoom = taken.isAll() && share.bytes() < settings.readAheadBytes();
+        isBehind |= !hasRoom;
+        return hasRoom;
+    }
+
+    /** The leader whose partitions are read next, up to their ends; null to follow all partitions. */
+    private @Nullable Integer nextTurn(TopicDescription topic) {
+        List<Integer> leaders = partitions(topic).stream()
+                .map(partition -> leader(topic, partition))
+                .filter(leader -> leader >= 0)
+                .distinct()
+                .toList();
+        turns.retainAll(leaders);
+        if (turns.isEmpty()) {
+            if (isBehind && leaders.size() > 1) turns.addAll(leaders);
+            isBehind = false;
+        }
+        return turns.poll();
+    }
+
+    private static int leader(TopicDescription topic, TopicPartition partition) {
+        return topic.getPartitions(partition.partition()).getLeader();
     }
 
     /** Emits nothing, and completes when the fetch must be replaced. Until then the readable partitions are still read. */

@@ -22,6 +22,7 @@ import akkord.protocol.services.consume.MemberMessage.ClientRequest;
 import akkord.protocol.services.consume.MemberMessage.Continuation;
 import akkord.protocol.services.consume.MemberMessage.Demand;
 import akkord.protocol.services.consume.MemberMessage.StreamEnd;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +43,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     static final Refusal STOPPED =
             new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "this node stops: join again at another one");
     private static final String BEAT = "beat";
+    private static final String POLL = "poll";
 
     private enum Phase {
         NEW,
@@ -61,6 +63,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private @Nullable Membership membership;
     private @Nullable KnownPartitions known;
     private @Nullable GroupReading reading;
+    private Duration pollIntervalMax = Duration.ZERO;
     private boolean atMostOnce;
     private boolean withRecords;
     private boolean commitsStart;
@@ -107,6 +110,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         if (joins && message.request().getJoin().getDelivery() == Delivery.DELIVERY_QUEUE)
             return ShareMember.create(getContext(), timers, context, answers, message);
         taken = message.taken();
+        timers.cancel(POLL);
         switch (message.request().getSayCase()) {
             case JOIN -> begin(message.request().getJoin());
             case COMMIT -> commit(message.request().getCommit());
@@ -137,6 +141,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         }
         atMostOnce = join.getDelivery() == Delivery.DELIVERY_AT_MOST_ONCE;
         withRecords = !join.getWithoutRecords();
+        pollIntervalMax = Duration.ofMillis(Integer.toUnsignedLong(join.getMaxPollIntervalMs()));
         commitsStart = !join.getWithoutStartCommit();
         if (!commitsStart) known = KnownPartitions.existing(join.getTopicsList(), image());
         Membership mine = new Membership(context, join);
@@ -398,7 +403,18 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         return this;
     }
 
+    /** Starts the wait for the client's next request, unless its last one is still being handled. A rebalance does not extend it. */
+    private void awaitRequest() {
+        if (pollIntervalMax.isZero() || phase != Phase.READING || taken != null || timers.isTimerActive(POLL)) return;
+        Refusal stuck = new Refusal(
+                ErrorCode.REQUEST_TIMED_OUT,
+                "the member has sent no request for " + pollIntervalMax.toMillis()
+                        + " ms (max_poll_interval_ms): join again");
+        timers.startSingleTimer(POLL, new Continuation(() -> end(stuck)), pollIntervalMax);
+    }
+
     private Behavior<MemberMessage> flushed() {
+        awaitRequest();
         boolean hasRoom = answers.give();
         if (hasRoom && phase == Phase.READING && !pulling && reading().isOpen()) {
             pulling = true;

@@ -109,6 +109,7 @@ final class GroupReading {
         // Fetching at the end also returns the log start offset, and no records.
         positions.forEach((partition, from) -> {
             if (!from.hasOffset()) request.addPartitions(of(partition, from.hasEarliest() ? LATEST : from));
+            if (from.hasLatest()) request.setExactEnd(true);
         });
         if (request.getPartitionsCount() == 0)
             return CompletableFuture.completedFuture(FetchResponse.getDefaultInstance());

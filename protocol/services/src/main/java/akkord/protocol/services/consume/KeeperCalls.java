@@ -41,7 +41,7 @@ final class KeeperCalls {
 
             @Override
             public CompletionStage<Long> find() {
-                if (from.hasTimestampMs()) return fetch.first(partition, from);
+                if (from.hasTimestampMs() || from.hasLatest()) return fetch.first(partition, from);
                 return CompletableFuture.completedFuture(
                         from.hasOffset() ? Math.max(0, from.getOffset()) : readable.end());
             }

@@ -76,8 +76,11 @@ final class ShareFetch {
 
     /** The first offset that is not before {@code start}. */
     CompletionStage<Long> first(SharePartition partition, Start start) {
-        FetchRequest.Builder request =
-                FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true).addPartitions(of(partition.name, start));
+        FetchRequest.Builder request = FetchRequest.newBuilder()
+                .setMaxBytes(1)
+                .setUntilEnd(true)
+                .setExactEnd(start.hasLatest())
+                .addPartitions(of(partition.name, start));
         return ask(request).thenApply(response -> {
             PartitionRecords records = only(response);
             if (records.hasError())

@@ -13,6 +13,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.group.GroupReply.ConsumerHeartbeatSeen;
 import akkord.protocol.grpc.v1.AcknowledgeRecords;
 import akkord.protocol.grpc.v1.JoinConsumers;
+import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.services.consume.MemberMessage.ClientRequest;
 import akkord.protocol.services.consume.MemberMessage.Continuation;
 import akkord.protocol.services.consume.MemberMessage.Demand;
@@ -40,6 +41,7 @@ final class ShareMember extends AbstractBehavior<MemberMessage> {
     private final ShareReading reading;
     private final ShareAcknowledgements acknowledging;
     private boolean ended;
+    private long recordsLeft;
     private @Nullable CompletableFuture<Done> taken;
 
     private ShareMember(
@@ -52,6 +54,7 @@ final class ShareMember extends AbstractBehavior<MemberMessage> {
         this.timers = timers;
         this.context = context;
         this.answers = answers;
+        this.recordsLeft = join.getTotalRecords() > 0 ? join.getTotalRecords() : Long.MAX_VALUE;
         this.here = run -> actor.getSelf().tell(new Continuation(run));
         this.membership = new ShareMembership(context, join);
         this.given = new UnacknowledgedRecords(context.settings().queueRecords(join.getMaxRecords()));
@@ -161,6 +164,8 @@ final class ShareMember extends AbstractBehavior<MemberMessage> {
         batch.counts()
                 .forEach(count ->
                         given.add(batch.key(), count.getFirstOffset(), count.getLastOffset(), batch.lockMillis()));
+        for (PartitionRecords records : batch.delivered().getRecords().getPartitionsList())
+            recordsLeft -= records.getRecordsCount();
         answers.delivered(batch.delivered());
     }
 
@@ -197,8 +202,8 @@ final class ShareMember extends AbstractBehavior<MemberMessage> {
 
     private Behavior<MemberMessage> flushed() {
         boolean hasRoom = answers.give();
-        if (!hasRoom || ended) return this;
-        int room = given.room();
+        if (!hasRoom || ended || recordsLeft <= 0) return this;
+        int room = (int) Math.min(given.room(), recordsLeft);
         if (room > 0) reading.readOn(room);
         else timers.startSingleTimer(LOCKS, new Continuation(() -> {}), Duration.ofMillis(given.millisToNextEnd()));
         return this;

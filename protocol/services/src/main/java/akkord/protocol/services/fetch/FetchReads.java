@@ -96,7 +96,7 @@ final class FetchReads {
         List<CompletableFuture<FetchPosition>> starts = new ArrayList<>();
         for (PartitionFetch fetch : request.getPartitionsList()) {
             try {
-                if (request.getExactEnd()) reader.checkKnowsEnd(request, fetch);
+                if (request.getExactEnd() || !request.getUntilEnd()) reader.checkKnowsEnd(request, fetch);
                 starts.add(reader.start(fetch, request.getUntilEnd(), isolation, form, files));
             } catch (RefusedException refusal) {
                 starts.add(CompletableFuture.failedFuture(refusal));

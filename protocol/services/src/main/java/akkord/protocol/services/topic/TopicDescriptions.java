@@ -55,6 +55,7 @@ final class TopicDescriptions {
         description
                 .setLogStartOffset(view.logStartOffset())
                 .setHighWatermark(view.highWatermark())
+                .setEndUnknown(!view.knowsCommittedEnd())
                 .setLastStableOffset(view.lastStableOffset());
         if (view.log() == null) return;
         description.setSizeBytes(view.log().sizeBytes());

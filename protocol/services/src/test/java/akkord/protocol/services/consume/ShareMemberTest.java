@@ -275,4 +275,21 @@ class ShareMemberTest {
         assertThatThrownBy(() -> bench.next().join()).hasMessageContaining("no static members");
         assertThat(bench.beats).isEmpty();
     }
+
+    @Test
+    void noMoreRecordsAreAcquiredThanTheStreamWantsInAll() {
+        bench.toAcquire.add(List.of(ShareBench.range(0, 1)));
+        bench.toRead.add(Optional.of(ShareBench.read(2, 0, 1)));
+        bench.toAcquire.add(List.of(ShareBench.range(2, 2)));
+        bench.toRead.add(Optional.of(ShareBench.read(3, 2)));
+        joined(join().setTotalRecords(3));
+
+        assertThat(offsets(bench.next())).containsExactly(0L, 1L);
+        assertThat(offsets(bench.next())).containsExactly(2L);
+        accept(0, 2);
+        told(bench.next());
+
+        assertThat(bench.next()).isNotDone();
+        assertThat(bench.told(Acquire.class)).extracting(Acquire::recordsMax).containsExactly(3, 1);
+    }
 }

@@ -134,8 +134,11 @@ class FetchCallsTest extends DoorCalls {
         partition.elect(1);
         partition.looksLeft = Integer.MAX_VALUE;
 
-        FetchRequest request =
-                from("inexact", 0, latest()).toBuilder().setExactEnd(true).build();
+        FetchRequest request = from("inexact", 0, latest()).toBuilder()
+                .setUntilEnd(true)
+                .setExactEnd(true)
+                .build();
+        assertRefused(refusedFetch(from("inexact", 0, latest())), Code.UNAVAILABLE, "does not know yet");
 
         assertRefused(refusedFetch(request), Code.UNAVAILABLE, "does not know yet what is committed");
     }

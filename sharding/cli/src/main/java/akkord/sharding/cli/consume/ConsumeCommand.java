@@ -221,6 +221,7 @@ public final class ConsumeCommand extends NodeCommand {
                 .setDelivery(queue ? Delivery.DELIVERY_QUEUE : Delivery.DELIVERY_AT_LEAST_ONCE)
                 .setUncommitted(uncommitted)
                 .setMaxRecords((int) Math.min(max, QUEUE_RECORDS))
+                .setTotalRecords(printer.recordsLeft())
                 .build();
         return reader.readAs(
                 client,

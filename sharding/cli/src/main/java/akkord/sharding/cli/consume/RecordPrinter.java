@@ -237,4 +237,9 @@ final class RecordPrinter {
         err.println("akkord: partition " + partition + ": " + what);
         err.flush();
     }
+
+    /** How many more records are to be printed. */
+    long recordsLeft() {
+        return max - progress.records();
+    }
 }

@@ -147,7 +147,7 @@ final class ConsumerInstance {
     CompletionStage<Void> seek(TopicCalls topics, List<TopicPartition> partitions, Function<Bounds, Long> place) {
         return turn(() -> {
             positions.checkAssigned(partitions);
-            return topics.allBounds(partitions.isEmpty() ? positions.assigned() : partitions)
+            return topics.exactBounds(partitions.isEmpty() ? positions.assigned() : partitions)
                     .thenAccept(bounds -> positions.seek(Maps.transformValues(bounds, place::apply)));
         });
     }
@@ -310,7 +310,10 @@ final class ConsumerInstance {
                 .thenAccept(all ->
                         all.forEach((partition, offset) -> positions.beginAtCommitted(partition, offset.getOffset())));
         if (options.reset().kind() == OffsetReset.Kind.NONE) return begun;
-        return begun.thenCompose(done -> topics.bounds(withoutPosition())).thenCompose(logs -> reset(topics, logs));
+        return begun.thenCompose(done -> options.reset().kind() == OffsetReset.Kind.LATEST
+                        ? topics.knownBounds(withoutPosition())
+                        : topics.bounds(withoutPosition()))
+                .thenCompose(logs -> reset(topics, logs));
     }
 
     private CompletionStage<Void> reset(TopicCalls topics, Map<TopicPartition, Bounds> logs) {
