@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
 final class MovedCompactedReplica {
 
     private static final TopicPartition PARTITION = new TopicPartition("moved", 0);
+
+    /** Leaves node 1 while that is down. */
+    private static final TopicPartition LEFT = new TopicPartition("left", 0);
+
     private static final int FILLERS = 100;
     private static final int FILLER_BYTES = 20_000;
     private static final long PATIENCE_SECONDS = 60;
@@ -79,7 +83,8 @@ final class MovedCompactedReplica {
                         "delete.retention.ms", "0",
                         "min.insync.replicas", "1",
                         "follower.replication.throttled.replicas", "0:3"));
-        get(admin.createTopics(List.of(topic)).all());
+        get(admin.createTopics(List.of(topic, new NewTopic(LEFT.topic(), Map.of(0, List.of(1, 2)))))
+                .all());
     }
 
     /** Returns when node 2 has removed the tombstone, and with it the abort marker before it. */
@@ -87,6 +92,7 @@ final class MovedCompactedReplica {
         try (KafkaProducer<String, String> plain = producer(Map.of());
                 KafkaProducer<String, String> transactional = producer(Map.of("transactional.id", "moved"))) {
             transactional.initTransactions();
+            get(plain.send(new ProducerRecord<>(LEFT.topic(), "moves")));
             send(plain, "deleted", "old");
             send(plain, "overwritten", "committed");
             transactional.beginTransaction();
@@ -120,8 +126,14 @@ final class MovedCompactedReplica {
         try (KafkaProducer<String, String> producer = producer(Map.of())) {
             delete(producer, "next", nodes[2]);
         }
+        get(admin.alterPartitionReassignments(Map.of(LEFT, Optional.of(new NewPartitionReassignment(List.of(2)))))
+                .all());
         reassign(1);
         nodes[0].restart();
+        await(
+                "node 1 has deleted the log that moved",
+                () -> !Files.exists(nodes[0].partitionFolder(LEFT.topic(), 0)),
+                nodes);
         awaitPartition("node 1 leads again", partition -> isLeader(partition, 1));
     }
 
@@ -130,6 +142,8 @@ final class MovedCompactedReplica {
         awaitPartition("node 1 leads", partition -> isLeader(partition, 1));
         reassign(2, 3);
         await("node 3 has the start of the log", () -> storedOffsets(nodes[2]).size() > 3, nodes);
+        assertThat(nodes[2].partitionFolder(PARTITION.topic(), 0).resolve("copy-epoch"))
+                .isNotEmptyFile();
         nodes[0].kill9();
         assertThat(storedOffsets(nodes[2])).as("in the middle of the copy").hasSizeLessThan(FILLERS);
         setOnNode(3, "follower.replication.throttled.rate", Long.toString(Long.MAX_VALUE));

@@ -82,7 +82,7 @@ final class SparseSegments {
         if (settled == 0 || (8 * settled < last.unsettled() && now - last.atMillis() < MEASURE_AGAIN_MILLIS))
             return last;
         long kept = 0;
-        try (SegmentScan scan = new SegmentScan(one.segment(), one.bytes(), budget.halfBuffer(), budget.rate())) {
+        try (SegmentScan scan = new SegmentScan(one.segment(), 0, one.bytes(), budget.halfBuffer(), budget.rate())) {
             while (scan.next())
                 kept += switch (rule.of(scan.batches(), scan.at(), false)) {
                     case SAME -> scan.size();
