@@ -631,6 +631,25 @@ class MqttTest {
     }
 
     @Test
+    void aUserPropertyDoesNotBecomeTheCheckedUserIdOfAQueuesMessage() throws Exception {
+        node.run("queue", "create", "signed").succeeded();
+        admin.call(
+                MqttMethods.SET_ROUTE,
+                SetMqttRouteRequest.newBuilder()
+                        .setRoute(MqttRoute.newBuilder().setFilter("signed").setTopic("signed"))
+                        .build());
+        MqttSocket subscriber = connect(client("")).subscribe("signed", 0);
+
+        connect(client(""))
+                .tryPublish("signed", "forged", Bytes.of(0x26).text("user-id").text("boss"));
+
+        assertThat(subscriber.message().property(0x26)).isEqualTo("user-id=boss");
+        assertThat(node.run("consume", "signed", "--json").out())
+                .contains("mqtt-user-user-id")
+                .doesNotContain("\"user-id");
+    }
+
+    @Test
     void aPublishersMessagesKeepTheirOrderAcrossTopics() throws Exception {
         for (String name : List.of("left", "right"))
             admin.call(

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.PartitionHash;
@@ -115,7 +116,7 @@ public final class MessageLog {
             List<Predecessor> predecessors,
             Lane lane,
             Consumer<Outcome> done) {
-        LogRecord record = MessageRecords.record(message);
+        LogRecord record = record(message, partition);
         TopicImage stateTopic = message.retain() && retained.followsLog()
                 ? metadata.image().topics().get(MqttTopics.STATE)
                 : null;
@@ -170,7 +171,7 @@ public final class MessageLog {
                 .append(
                         partition,
                         PublisherOrder.after(
-                                withKnown(predecessors, message, partition), MessageRecords.record(message)),
+                                withKnown(predecessors, message, partition), record(message, partition)),
                         slot.getProducerId(),
                         slot.getSequence(),
                         () -> writers.lease().await().thenApply(held -> lane.mayWrite.getAsBoolean()))
@@ -225,4 +226,10 @@ public final class MessageLog {
         return PartitionHash.partition(
                 key.getBytes(StandardCharsets.UTF_8), topic.partitions().size());
     }
+
+private LogRecord record(Message message, TopicPartition to) {
+LogRecord record = MessageRecords.record(message);
+TopicImage topic = metadata.image().topics().get(to.topic());
+return topic != null && topic.config().containsKey(QueueConfig.KEY) ? MessageRecords.forQueue(record) : record;
+}
 }

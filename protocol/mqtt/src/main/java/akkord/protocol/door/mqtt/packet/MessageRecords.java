@@ -6,6 +6,7 @@ import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.door.mqtt.packet.Message.UserProperty;
 import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.queue.UserIds;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
@@ -187,5 +188,13 @@ public final class MessageRecords {
 
     private static RecordHeader header(String name, ByteString value) {
         return new RecordHeader(copyFromUtf8(name), value);
+    }
+
+    /** Escapes {@code user-id}, which a queue's consumers take for a checked sender. MQTT's subscribers get the property unchanged. */
+    public static LogRecord forQueue(LogRecord record) {
+        List<RecordHeader> headers = new ArrayList<>(record.headers());
+        headers.replaceAll(each ->
+                each.nameText().equals(UserIds.HEADER) ? header(ESCAPE + UserIds.HEADER, each.valueOrEmpty()) : each);
+        return new LogRecord(record.key(), record.value(), headers);
     }
 }
