@@ -118,6 +118,12 @@ final class LiveRunner {
                     .putAllViews(definition.getStart().getViewsMap())
                     .clearColumns()
                     .addAllColumns(definition.getStart().getColumnsList());
+        boolean isSameVersion = stored != null
+                && stored.getId().equals(definition.getId())
+                && stored.getVersion() == definition.getVersion();
+        hasSeenOwner = (stored != null && isSameVersion && stored.getOwnerHasPassword())
+                || context.hasPassword(owner(definition));
+        status.setOwnerHasPassword(hasSeenOwner);
         commit(writer, status.setVersion(definition.getVersion()).setError(error));
         requireOwner(definition);
         awaitQuota(writer, definition, status);
