@@ -1,6 +1,5 @@
 package akkord.protocol.door.mqtt.cluster;
 
-import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.PartitionHash;
@@ -18,6 +17,7 @@ import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttSlot;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.OwnWrites;
 import akkord.protocol.services.common.TopicConfigs;
@@ -170,8 +170,7 @@ public final class MessageLog {
         sequenced
                 .append(
                         partition,
-                        PublisherOrder.after(
-                                withKnown(predecessors, message, partition), record(message, partition)),
+                        PublisherOrder.after(withKnown(predecessors, message, partition), record(message, partition)),
                         slot.getProducerId(),
                         slot.getSequence(),
                         () -> writers.lease().await().thenApply(held -> lane.mayWrite.getAsBoolean()))
@@ -227,9 +226,9 @@ public final class MessageLog {
                 key.getBytes(StandardCharsets.UTF_8), topic.partitions().size());
     }
 
-private LogRecord record(Message message, TopicPartition to) {
-LogRecord record = MessageRecords.record(message);
-TopicImage topic = metadata.image().topics().get(to.topic());
-return topic != null && topic.config().containsKey(QueueConfig.KEY) ? MessageRecords.forQueue(record) : record;
-}
+    private LogRecord record(Message message, TopicPartition to) {
+        LogRecord record = MessageRecords.record(message);
+        TopicImage topic = metadata.image().topics().get(to.topic());
+        return topic != null && topic.config().containsKey(QueueConfig.KEY) ? MessageRecords.forQueue(record) : record;
+    }
 }

@@ -38,7 +38,8 @@ public final class ShareQueues {
     }
 
     static QueueMessage queued(SharedRecord shared) {
-        List<RecordHeader> headers = new ArrayList<>(MessageRecords.forQueue(shared.record()).headers());
+        List<RecordHeader> headers =
+                new ArrayList<>(MessageRecords.forQueue(shared.record()).headers());
         // The queue would refuse the whole message for a malformed header of its own.
         if (MessageHeaders.problem(headers).isPresent())
             headers.removeIf(header -> MessageHeaders.problem(List.of(header)).isPresent());
