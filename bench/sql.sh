@@ -87,6 +87,7 @@ sql_large() {
   sql_people visits 1
   sql_post 'SELECT id FROM visits' >/dev/null
   sql_cost "count(*) of $SQL_ROWS records" "CPU s" 1 sql_post 'SELECT count(*) FROM people'
+  sleep 45 # the index is built in the background, at 4 MiB a second
   sql_cost "three of their keys by IN" "CPU s" 5 sql_repeat 5 "SELECT name FROM people WHERE _key IN ('7', '70000', '2000000')"
   sql_cost "a live join with them, until its first row" "CPU s" 1 \
     sql_live joined 1 'SELECT p.name FROM visits v JOIN latest.people p ON p._key = v._key'
@@ -100,7 +101,7 @@ sql_idle() {
   sql_people people 100000
   sql_people visits 1
   sql_live totals 100000 'SELECT name, count(*) FROM people GROUP BY 1' >/dev/null
-  sql_repeat 30 "SELECT count FROM totals WHERE name = 'person 7'" >/dev/null
+  sql_repeat 100 "SELECT count FROM totals WHERE name = 'person 7'" >/dev/null
   sql_cost "a key of a table with 100,000 rows" "CPU s" 30 sql_repeat 30 "SELECT count FROM totals WHERE name = 'person 7'"
   sql_live sessions 0 "SELECT id, count(*) FROM session(people, _timestamp, interval '1 hour', id) GROUP BY id, window_end" >/dev/null
   for n in $(seq 98); do sql_post "CREATE LIVE QUERY q$n AS SELECT id + $n AS n FROM visits" >/dev/null; done

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ class KeyFiltersTest {
     }
 
     private boolean mayBeAt(long offset, ByteString key) throws IOException {
-        LogPart part = log.reader().part(offset, new Sought(key, Long.MIN_VALUE, Long.MAX_VALUE, false), 0);
+        LogPart part = log.reader().part(offset, new Sought(Set.of(key), Long.MIN_VALUE, Long.MAX_VALUE, false), 0);
         assertThat(offset).isBetween(part.from(), part.below() - 1);
         return part.mayHold();
     }
@@ -97,9 +98,9 @@ class KeyFiltersTest {
         write("a", 0, RECORDS, 0);
         makeFilters();
         long first = log.state().segments()[1].baseOffset();
-        for (Sought past : List.of(new Sought(null, 0, first, false), new Sought(null, 0, first, true)))
+        for (Sought past : List.of(new Sought(Set.of(), 0, first, false), new Sought(Set.of(), 0, first, true)))
             assertThat(log.reader().part(first, past, 0).mayHold()).isFalse();
-        Sought itsFirst = new Sought(null, first, first + 1, false);
+        Sought itsFirst = new Sought(Set.of(), first, first + 1, false);
         assertThat(log.reader().part(first, itsFirst, 0).mayHold()).isTrue();
         assertThat(log.reader().part(first - 1, itsFirst, 0).mayHold()).isFalse();
     }

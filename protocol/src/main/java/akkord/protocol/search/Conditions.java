@@ -23,6 +23,7 @@ public final class Conditions {
     }
 
     private final @Nullable ByteString key;
+    private final Set<ByteString> amongKeys;
     private final @Nullable ByteString keyPrefix;
     private final List<RecordHeader> headers;
     private final List<SoughtText> texts;
@@ -48,6 +49,7 @@ public final class Conditions {
             long untilMillis,
             Set<Option> options) {
         this.key = key;
+        this.amongKeys = Set.of();
         this.keyPrefix = keyPrefix;
         this.headers = List.copyOf(headers);
         this.ignoresCase = options.contains(Option.IGNORE_CASE);
@@ -60,7 +62,8 @@ public final class Conditions {
         this.decoded = null;
     }
 
-    private Conditions(Conditions same, DecodedForms decoded) {
+    private Conditions(Conditions same, @Nullable DecodedForms decoded, Set<ByteString> amongKeys) {
+        this.amongKeys = amongKeys;
         this.key = same.key;
         this.keyPrefix = same.keyPrefix;
         this.headers = same.headers;
@@ -74,7 +77,12 @@ public final class Conditions {
 
     /** The same conditions, but a text may also occur in the decoded form of the key or the value. */
     public Conditions alsoIn(DecodedForms forms) {
-        return new Conditions(this, forms);
+        return new Conditions(this, forms, amongKeys);
+    }
+
+    /** The same conditions, for the records with one of these keys. An empty list allows any key. */
+    public Conditions among(List<ByteString> keys) {
+        return new Conditions(this, decoded, Set.copyOf(keys));
     }
 
     boolean includesAborted() {
@@ -82,7 +90,7 @@ public final class Conditions {
     }
 
     Sought sought(boolean isNewestFirst) {
-        return new Sought(key, sinceMillis, untilMillis, isNewestFirst);
+        return new Sought(key == null ? amongKeys : Set.of(key), sinceMillis, untilMillis, isNewestFirst);
     }
 
     /**
@@ -112,6 +120,7 @@ public final class Conditions {
 
     private boolean isKeyFit(@Nullable ByteString its) {
         if (key != null && !key.equals(its)) return false;
+        if (!amongKeys.isEmpty() && (its == null || !amongKeys.contains(its))) return false;
         return keyPrefix == null || (its != null && its.startsWith(keyPrefix));
     }
 

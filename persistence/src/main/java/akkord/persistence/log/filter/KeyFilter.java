@@ -91,12 +91,12 @@ public final class KeyFilter {
     private boolean mayHold(int number, Sought sought) throws IOException {
         FilterSection section = sections.get(number);
         if (!section.mayHold(sought.sinceMillis(), sought.untilMillis())) return false;
-        if (sought.key() == null || !section.isKnown()) return true;
+        if (sought.keys().isEmpty() || !section.isKnown()) return true;
         if (section.length() == 0) return false;
         byte[] bytes = read(file, section.position(), section.length()).array();
         if (KeyFilterWriter.crc(bytes) != section.crc()) return true;
-        return BloomFilter.readFrom(new ByteArrayInputStream(bytes), Funnels.longFunnel())
-                .mightContain(KeyHash.of(sought.key()));
+        BloomFilter<Long> filter = BloomFilter.readFrom(new ByteArrayInputStream(bytes), Funnels.longFunnel());
+        return sought.keys().stream().anyMatch(key -> filter.mightContain(KeyHash.of(key)));
     }
 
     private static ByteBuffer read(FileChannel file, long position, int length) throws IOException {

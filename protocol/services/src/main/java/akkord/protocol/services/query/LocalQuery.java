@@ -24,6 +24,7 @@ import akkord.protocol.search.SearchStep;
 import akkord.protocol.services.payload.SearchDecoder;
 import akkord.protocol.time.SpareTime;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalQuery {
 
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
+    private static final int WANTED_KEYS_MAX = 10_000;
 
     private final QueryContext context;
     private final SpareTime spareTime;
@@ -61,9 +63,9 @@ final class LocalQuery {
         this.request = request;
         boolean decodes = request.getDecoded() && request.getContainsCount() > 0;
         this.decoder = decodes ? new SearchDecoder(context.payloads().get(), partition.topic()) : null;
-        this.conditions = decoder == null
-                ? QueryConditions.of(request)
-                : QueryConditions.of(request).alsoIn(decoder);
+        Conditions asked = QueryConditions.of(request)
+                .among(request.getWantedKeysCount() <= WANTED_KEYS_MAX ? request.getWantedKeysList() : List.of());
+        this.conditions = decoder == null ? asked : asked.alsoIn(decoder);
         this.left = request.getMaxRecords() <= 0 ? Long.MAX_VALUE : request.getMaxRecords();
     }
 

@@ -206,6 +206,8 @@ final class MemoryNode {
                         .filter(record -> record.getOffset() >= request.getFromOffset()
                                 && record.getOffset() < request.getBelowOffset())
                         .filter(record -> !request.hasKey() || request.getKey().equals(record.getKey()))
+                        .filter(record -> request.getWantedKeysCount() == 0
+                                || request.getWantedKeysList().contains(record.getKey()))
                         .limit(request.getMaxRecords())
                         .forEach(record ->
                                 response.addRecords(FoundRecord.newBuilder().setRecord(record)));

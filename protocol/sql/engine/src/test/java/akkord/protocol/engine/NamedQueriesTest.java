@@ -60,7 +60,8 @@ class NamedQueriesTest {
         node.rows("DESCRIBE sums");
 
         assertThat(node.rows("SELECT n FROM sums WHERE g IN ('a', 'b')")).containsExactly("2");
-        assertThat(node.recordsRead).isEqualTo(2);
+        assertThat(node.rows("SELECT n FROM sums WHERE g = 'b'")).isEmpty();
+        assertThat(node.recordsRead).isEqualTo(1);
         node.write("sums", "a={'g':'a','n':2.5}");
         assertThat(node.rows("SELECT n FROM sums WHERE g = 'a'")).containsExactly("2.5");
     }

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -53,7 +54,7 @@ final class SchemaFile {
     }
 
     SchemaDefinition read(RegistryCall call) throws IOException {
-        SchemaType language = type != null ? type : EXTENSIONS.get(file.substring(file.lastIndexOf('.') + 1));
+        SchemaType language = type != null ? type : EXTENSIONS.get(file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT));
         if (language == null) throw call.misuse("Say the schema's language with --type avro, protobuf or json.");
         SchemaDefinition.Builder schema = SchemaDefinition.newBuilder().setType(language.name());
         references.forEach((name, target) -> {

@@ -2,16 +2,14 @@ package akkord.protocol.engine.live;
 
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.topic.FieldSurvey;
+import akkord.protocol.engine.topic.ListCursor;
 import akkord.protocol.engine.topic.Problems;
-import akkord.protocol.engine.topic.RecordCursor;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
-import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** A temporary table that holds the present batch of a topic's records, parsed once. */
 final class BatchTable {
@@ -52,7 +50,8 @@ final class BatchTable {
         this.name = name;
         problems = new Problems(topic.name());
         select = shape.apply(table.select(
-                duck.register(topic.rows(table, TYPICAL_ROWS, counted -> new Cursor(batch), () -> problems)), columns));
+                duck.register(topic.rows(table, TYPICAL_ROWS, counted -> new ListCursor(batch), () -> problems)),
+                columns));
         load(List.of());
     }
 
@@ -70,31 +69,5 @@ final class BatchTable {
         topic.survey().widen(records);
         if (!topic.table().equals(table)) throw new ColumnsChanged(topic.survey());
         return problems;
-    }
-
-    private static final class Cursor implements RecordCursor {
-        private final List<PartitionRecords> batch;
-        private int part;
-        private int next;
-
-        Cursor(List<PartitionRecords> batch) {
-            this.batch = batch;
-        }
-
-        @Override
-        public @Nullable FetchedRecord next() {
-            for (; part < batch.size(); part++, next = 0)
-                if (next < batch.get(part).getRecordsCount())
-                    return batch.get(part).getRecords(next++);
-            return null;
-        }
-
-        @Override
-        public int partition() {
-            return batch.get(part).getPartition();
-        }
-
-        @Override
-        public void close() {}
     }
 }

@@ -237,7 +237,9 @@ public final class Planner {
 
     private String select(TableReference reference, TopicSnapshot topic, TopicTable table, ReadRange range) {
         String scan = duck.register(reference.isLatest() ? topic.latestRows(table, range) : topic.rows(table, range));
-        String rows = reference.isLatest() ? TopicTable.latest(table.select(scan, column -> true)) : table.select(scan);
+        String rows = reference.isLatest() && !topic.isLookup(range)
+                ? TopicTable.latest(table.select(scan, column -> true))
+                : table.select(scan);
         if (!reference.isWindow()) return rows;
         WindowCall window = WindowCall.of(duck, reference);
         Problems problems = topic.newProblems();

@@ -20,7 +20,7 @@ final class Pushdown {
 
     /** Longer lists are not worth evaluating value by value. */
     private static final int VALUES_MAX = 100;
-    /** Each key takes a query in each partition. */
+    /** For more keys the index rules out hardly any part of a log. */
     private static final int KEYS_MAX = 1000;
 
     /** Up to here a double holds every integer. */

@@ -34,8 +34,6 @@ final class QueryCursor implements RecordCursor {
     private Iterator<FoundRecord> records = Collections.emptyIterator();
     private int partition = -1;
     private int query = NONE;
-    /** The index of the key that is being looked up in the partition. */
-    private int key;
 
     private long position;
     private long recordsLeft;
@@ -97,8 +95,7 @@ final class QueryCursor implements RecordCursor {
 
     private boolean openNextPartition() {
         isInTail = readsTail && !isInTail && partition >= 0;
-        if (!isInTail && (partition < 0 || ++key >= range.keys().size())) {
-            key = 0;
+        if (!isInTail) {
             do if (++partition >= spans.size()) return false;
             while (spans.get(partition).isEmpty());
         }
@@ -115,8 +112,10 @@ final class QueryCursor implements RecordCursor {
             request.setSinceMs(range.timesMillis().from());
         if (range.timesMillis().below() != Long.MAX_VALUE)
             request.setUntilMs(range.timesMillis().below());
-        if (!range.keys().isEmpty())
-            request.setKey(ByteString.copyFromUtf8(range.keys().get(key)));
+        List<ByteString> keys =
+                range.keys().stream().map(ByteString::copyFromUtf8).toList();
+        if (keys.size() == 1) request.setKey(keys.get(0));
+        else request.addAllWantedKeys(keys);
         position = span.from();
         query = link.newCallId();
         link.request(NodeCall.newBuilder().setId(query).setQuery(request).setOnlyCounts(onlyCounts));
@@ -144,7 +143,7 @@ final class QueryCursor implements RecordCursor {
     }
 
     private void advanceTo(long offset) {
-        if (!isInTail && key == 0) progress.done(Math.max(0, offset - position));
+        if (!isInTail) progress.done(Math.max(0, offset - position));
         position = Math.max(position, offset);
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.IntPredicate;
  *
  * @param keys empty for any
  * @param recordsMax the statement uses only so many, from the start
- * @param onlyLatest whether only the last record of each of the keys is needed
+ * @param onlyLatest whether only the last record of the one key is needed
  */
 public record ReadRange(
         IntPredicate partitions,
@@ -67,7 +67,7 @@ public record ReadRange(
     }
 
     public ReadRange forLatest(boolean isLatest) {
-        return isLatest && !keys.isEmpty()
+        return isLatest && keys.size() == 1
                 ? new ReadRange(partitions, offsets, timesMillis, keys, recordsMax, true)
                 : this;
     }

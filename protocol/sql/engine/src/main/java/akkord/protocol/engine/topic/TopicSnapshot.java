@@ -10,11 +10,14 @@ import akkord.protocol.grpc.engine.OffsetSpan;
 import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.engine.TopicState;
 import akkord.protocol.grpc.v1.FetchedRecord;
+import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.schemas.wire.SchemaId;
 import akkord.protocol.sql.DeclaredColumn;
 import akkord.protocol.sql.Lexer;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,7 @@ public final class TopicSnapshot {
     private final Progress scans;
     private final List<Span> spans;
     private final FieldSurvey survey;
+    private final Map<String, List<PartitionRecords>> lookups = new HashMap<>();
     /** The columns that a named live query has stored, which later changes of the topic do not affect. */
     private final Optional<TopicColumns> stored;
 
@@ -188,8 +192,7 @@ public final class TopicSnapshot {
     public TopicTable table(ReadRange range) {
         isQueried = true;
         if (stored.isPresent() || (!declared.isBlank() && range.keys().isEmpty())) return table();
-        if (range.onlyLatest() && !keyColumn().isEmpty() && !survey.summaries().isEmpty())
-            survey(unsurveyed, lookedUp(range));
+        if (isLookup(range)) lookUp(range);
         else if (range.equals(ReadRange.ALL) || count(unsurveyed) <= setup.getDiscoveryRecordsMax()) surveyAll();
         else {
             sample();
@@ -212,7 +215,40 @@ public final class TopicSnapshot {
 
     /** Returns the columns, and reads records only if none is known. */
     public TopicTable knownTable() {
-        return survey.summaries().isEmpty() ? sampledTable() : table();
+        if (survey.summaries().isEmpty()) {
+            sampledTable();
+            remember();
+        }
+        return table();
+    }
+
+    /** Whether the range is one key of a table. {@link #latestRows} then gives just that key's row, if it has one. */
+    public boolean isLookup(ReadRange range) {
+        return !keyColumn().isEmpty() && lookedUp(range).onlyLatest();
+    }
+
+    /** Finds and surveys the key's latest record, by the rule of {@link TopicTable#latest}. */
+    private List<PartitionRecords> lookUp(ReadRange range) {
+        return lookups.computeIfAbsent(range.keys().get(0), key -> {
+            Map<Integer, FetchedRecord> last = new HashMap<>();
+            try (RecordCursor records =
+                    new QueryCursor(link, name(), spans, range, state.hasCompactionLagMs(), scans, newProblems())) {
+                for (FetchedRecord record = records.next(); record != null; record = records.next())
+                    last.put(records.partition(), record);
+            }
+            last.forEach(survey::add);
+            return last.entrySet().stream()
+                    .map(found -> PartitionRecords.newBuilder()
+                            .setPartition(found.getKey())
+                            .addRecords(found.getValue())
+                            .build())
+                    .max(Comparator.<PartitionRecords>comparingLong(
+                                    found -> found.getRecords(0).getTimestampMs())
+                            .thenComparingInt(PartitionRecords::getPartition))
+                    .filter(found -> found.getRecords(0).hasValue())
+                    .stream()
+                    .toList();
+        });
     }
 
     /** The columns of the newest records and of those surveyed before. For listing many topics. */
@@ -249,6 +285,10 @@ public final class TopicSnapshot {
      * so a compacted topic is read beyond the snapshot.
      */
     public RowSource latestRows(TopicTable table, ReadRange wanted) {
+        if (isLookup(wanted)) {
+            List<PartitionRecords> found = lookUp(wanted);
+            return rows(table, 1, counted -> new ListCursor(found), this::newProblems);
+        }
         return rows(table, wanted, state.hasCompactionLagMs());
     }
 
@@ -321,8 +361,12 @@ public final class TopicSnapshot {
         unsurveyed = spans().stream()
                 .map(span -> new Span(span.below(), span.below()))
                 .toList();
+        remember();
+    }
+
+    private void remember() {
         TopicColumns.Builder known = columns().toBuilder();
-        unsurveyed.forEach(span -> known.addReadBelow(span.below()));
+        unsurveyed.forEach(span -> known.addReadBelow(span.from()));
         link.request(NodeCall.newBuilder().setRemember(known));
     }
 

@@ -29,8 +29,14 @@ public record EngineCommand(SqlSettings settings, int niceness, String version) 
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // First, so that a list of processes shows which one it is.
         command.add("-Djava.io.tmpdir=" + folder);
-        command.addAll(
-                List.of("-cp", classPath(), "-Xms32m", "-Xmn16m", "-Xmx" + settings.memoryBytesMax() / 4 / 1024 + "k"));
+        // The young generation holds a parsed batch, which would otherwise be copied into the old one.
+        long heapKibibytes = settings.memoryBytesMax() / 4 / 1024;
+        command.addAll(List.of(
+                "-cp",
+                classPath(),
+                "-Xms" + heapKibibytes / 3 + "k",
+                "-Xmn" + heapKibibytes / 5 + "k",
+                "-Xmx" + heapKibibytes + "k"));
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-Xss8m", "-Xshare:auto"));
         // Standard output carries the messages, and all files go into the folder.
         command.addAll(List.of("-Xlog:disable", "-XX:+DisplayVMOutputToStderr", "-XX:-UsePerfData"));
