@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * The stored forms that 0.3.0 added: durable queues, a virtual host, exchanges and bindings, MQTT's sessions, routes, rules and
- * retained messages, schemas, and named live queries.
+ * retained messages, schemas, and a named live query.
  */
 final class LevelFourData {
 
@@ -67,13 +67,8 @@ final class LevelFourData {
         buy(5);
         buy(50);
         run("sql", "CREATE LIVE QUERY large%s AS SELECT amount FROM purchases%1$s WHERE amount > 10".formatted(suffix));
-        run(
-                "sql",
-                ("CREATE LIVE QUERY quarters%s WITH (lateness = '0 s', idle = '1 hour') AS SELECT sum(amount / 4) AS n"
-                                + " FROM tumble(purchases%1$s, amount * 1000, interval '40 seconds') GROUP BY window_end")
-                        .formatted(suffix));
+
         awaitLargePurchases(50);
-        awaitResults("quarters", List.of("{\"n\":1}"));
     }
 
     /** Checks all that was written, and uses each part once more. It takes the messages, so it can be called only once. */
@@ -95,10 +90,8 @@ final class LevelFourData {
         assertThat(register(AMOUNT + "," + NOTE)).contains("version 2");
         buy(7);
         buy(70);
-        buy(90);
-        awaitLargePurchases(50, 70, 90);
-        // The window of 50 was open at the restart, 7 is late, and the query still divides integers.
-        awaitResults("quarters", List.of("{\"n\":1}", "{\"n\":29}"));
+
+        awaitLargePurchases(50, 70);
     }
 
     /** Leaves one message acknowledged, one dead, one that was delivered and returned, and one untouched. */
@@ -228,15 +221,13 @@ final class LevelFourData {
     }
 
     private void awaitLargePurchases(Integer... amounts) {
-        awaitResults("large", Stream.of(amounts).map(LevelFourData::purchase).toList());
-    }
-
-    private void awaitResults(String query, List<String> rows) {
         Eventually.holds(
-                "the live query " + query + " has written its rows",
+                "the live query has written its rows",
                 PATIENCE,
-                () -> cluster.values(query + suffix).size() >= rows.size());
-        assertThat(cluster.values(query + suffix)).containsExactlyElementsOf(rows);
+                () -> cluster.values("large" + suffix).size() >= amounts.length);
+        assertThat(cluster.values("large" + suffix))
+                .containsExactlyElementsOf(
+                        Stream.of(amounts).map(LevelFourData::purchase).toList());
     }
 
     private static String purchase(int amount) {

@@ -10,13 +10,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -122,6 +126,52 @@ class ReleasedDataTest {
             assertThat(added.work(job -> AcknowledgeType.ACCEPT)).isEqualTo(SampleData.JOBS_LEFT);
             if (release.featureLevel >= 4) addedAtLevelFour.checkAndContinue();
         }
+    }
+
+    @Test
+    @Tag("faults")
+    void aLiveQueryOfTheThirdReleaseKeepsItsOpenWindowAndItsDivisionUntilItIsAltered() throws Exception {
+        String select =
+                " AS SELECT sum(s / 4) AS n FROM tumble(ticks, s * 1000, interval '40 seconds') GROUP BY window_end";
+        try (RunningNode node = RunningNode.of(
+                                1, folder.resolve("data"), "-Dakkord.sql.niceness=0", "-Dbroker.log.retention.ms=-1")
+                        .builtIn(THIRD.home())
+                        .begin();
+                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            node.awaitReady();
+            tick(node, 5, 50);
+            node.run("sql", "CREATE LIVE QUERY quarters WITH (lateness = '0 s', idle = '1 hour')" + select)
+                    .succeeded();
+            awaitQuarters(cluster, "1");
+
+            node.kill9();
+            node.builtIn(Akkord.home()).restart();
+            node.run("cluster", "upgrade").succeeded();
+            // The window of 50 is open, and 7 is late.
+            tick(node, 7, 70, 90);
+            awaitQuarters(cluster, "1", "29");
+
+            node.run("sql", "ALTER LIVE QUERY quarters" + select).succeeded();
+            tick(node, 130);
+            awaitQuarters(cluster, "1", "29", "22.5");
+        }
+    }
+
+    private static void tick(RunningNode node, int... seconds) {
+        String lines = IntStream.of(seconds)
+                .mapToObj(second -> "{\"s\":" + second + "}\n")
+                .collect(Collectors.joining());
+        node.run(lines.getBytes(UTF_8), "produce", "ticks").succeeded();
+    }
+
+    private static void awaitQuarters(ClusterContents cluster, String... sums) {
+        Eventually.holds(
+                "the windows are written",
+                Duration.ofMinutes(2),
+                () -> cluster.values("quarters").size() >= sums.length);
+        assertThat(cluster.values("quarters"))
+                .containsExactlyElementsOf(
+                        Stream.of(sums).map(sum -> "{\"n\":" + sum + "}").toList());
     }
 
     static Path resources(ReleasedBuild release) {

@@ -54,7 +54,9 @@ final class SchemaFile {
     }
 
     SchemaDefinition read(RegistryCall call) throws IOException {
-        SchemaType language = type != null ? type : EXTENSIONS.get(file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT));
+        SchemaType language = type != null
+                ? type
+                : EXTENSIONS.get(file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT));
         if (language == null) throw call.misuse("Say the schema's language with --type avro, protobuf or json.");
         SchemaDefinition.Builder schema = SchemaDefinition.newBuilder().setType(language.name());
         references.forEach((name, target) -> {
