@@ -134,6 +134,31 @@ class QueueAdminTest {
                 "the queue is deleted", AT_MOST, () -> await(replier.find(name)).isEmpty());
     }
 
+    /** One of the two nodes does not lead the queue, and gets its batches from the other. */
+    @Test
+    void aDurableQueueIsWrittenAndReadAtBothNodes() {
+        first.run("queue", "create", "both").succeeded();
+        Eventually.holds("node 2 knows the queue", AT_MOST, () -> second.run("queue", "list")
+                .out()
+                .contains("both"));
+        List<QueueMessage> sent = IntStream.range(0, 120)
+                .mapToObj(number -> message(number + "x".repeat(1_000), MessageHeaders.of("n", "" + number)))
+                .toList();
+        List<QueueMessage> received = new ArrayList<>();
+        try (Queues one = first.queues(ADMIN);
+                Queues two = second.queues(ADMIN)) {
+            await(one.publish("both", sent.subList(0, 70)));
+            await(two.publish("both", sent.subList(70, 120)));
+            for (Queues client : List.of(one, two, one, two)) {
+                Inbox worker = new Inbox(client, "both", 30);
+                for (int count = 0; count < 30; count++)
+                    received.add(worker.take().message());
+            }
+            await(one.delete("both"));
+        }
+        assertThat(received).isEqualTo(sent);
+    }
+
     @Test
     void aNamedAutoDeleteQueueIsConsumedAtAnotherNodeAndItsDeadLettersAreDurable() throws Exception {
         first.run("queue", "create", "failed").succeeded();
