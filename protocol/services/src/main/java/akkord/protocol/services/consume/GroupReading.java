@@ -10,16 +10,14 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.GroupReply.KnownOffset;
 import akkord.protocol.grpc.v1.Assigned;
 import akkord.protocol.grpc.v1.CommitPositions;
-import akkord.protocol.grpc.v1.Earliest;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
-import akkord.protocol.grpc.v1.Latest;
-import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.services.client.TopicCalls;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,11 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class GroupReading {
 
     private static final long NOT_KNOWN = -1;
-
-    private static final Start EARLIEST =
-            Start.newBuilder().setEarliest(Earliest.getDefaultInstance()).build();
-    private static final Start LATEST =
-            Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
 
     private final Fetch fetch;
     private final Start start;
@@ -59,7 +52,7 @@ final class GroupReading {
      */
     GroupReading(Fetch fetch, Start start, int maxBytes, boolean uncommitted) {
         this.fetch = fetch;
-        this.start = start.getAtCase() == Start.AtCase.AT_NOT_SET ? EARLIEST : start;
+        this.start = start.getAtCase() == Start.AtCase.AT_NOT_SET ? TopicCalls.EARLIEST : start;
         this.maxBytes = maxBytes;
         this.uncommitted = uncommitted;
     }
@@ -78,10 +71,11 @@ final class GroupReading {
         unreadable.clear();
         for (TopicPartition partition : partitions) {
             boolean atStart = known.isNew(partition) || isMadeAnew(partition.topic(), image);
-            positions.put(partition, atStart ? EARLIEST : start);
+            positions.put(partition, atStart ? TopicCalls.EARLIEST : start);
         }
         for (KnownOffset offset : committed)
-            if (KnownPartitions.counts(offset, image)) positions.replace(offset.partition(), at(offset.offset()));
+            if (KnownPartitions.counts(offset, image))
+                positions.replace(offset.partition(), TopicCalls.at(offset.offset()));
         read = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         for (String name : read) image.topic(name).ifPresent(topic -> topics.put(name, topic.id()));
     }
@@ -108,7 +102,8 @@ final class GroupReading {
                 FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true).setUncommitted(uncommitted);
         // Fetching at the end also returns the log start offset, and no records.
         positions.forEach((partition, from) -> {
-            if (!from.hasOffset()) request.addPartitions(of(partition, from.hasEarliest() ? LATEST : from));
+            if (!from.hasOffset())
+                request.addPartitions(TopicCalls.from(partition, from.hasEarliest() ? TopicCalls.LATEST : from));
             if (from.hasLatest()) request.setExactEnd(true);
         });
         if (request.getPartitionsCount() == 0)
@@ -133,7 +128,7 @@ final class GroupReading {
     }
 
     void begin(Map<TopicPartition, Long> beginnings) {
-        beginnings.forEach((partition, offset) -> positions.replace(partition, at(offset)));
+        beginnings.forEach((partition, offset) -> positions.replace(partition, TopicCalls.at(offset)));
     }
 
     /** The next offset of each partition after these records. */
@@ -142,18 +137,6 @@ final class GroupReading {
         for (PartitionRecords each : records.getPartitionsList())
             offsets.put(new TopicPartition(each.getTopic(), each.getPartition()), each.getNextOffset());
         return offsets;
-    }
-
-    private static PartitionFetch of(TopicPartition partition, Start from) {
-        return PartitionFetch.newBuilder()
-                .setTopic(partition.topic())
-                .setPartition(partition.partition())
-                .setStart(from)
-                .build();
-    }
-
-    private static Start at(long offset) {
-        return Start.newBuilder().setOffset(offset).build();
     }
 
     /** Why the member cannot commit these; empty if it can. */
@@ -210,8 +193,8 @@ final class GroupReading {
                 FetchRequest.newBuilder().setMaxBytes(maxBytes).setUncommitted(uncommitted);
         // An unresolved "latest" is sent as an invalid offset and retried, so nothing is read before its start is
         // committed.
-        positions.forEach(
-                (partition, from) -> request.addPartitions(of(partition, from.hasLatest() ? at(NOT_KNOWN) : from)));
+        positions.forEach((partition, from) ->
+                request.addPartitions(TopicCalls.from(partition, from.hasLatest() ? TopicCalls.at(NOT_KNOWN) : from)));
         open = fetch.fetchStream(request.build())
                 .runWith(Sink.<FetchResponse>queue().withAttributes(Attributes.inputBuffer(1, 1)), system);
     }
@@ -252,7 +235,7 @@ final class GroupReading {
                 unreadable.isReadable(partition);
                 // Report skipped offsets too, so that the client commits them and the group shows no false lag.
                 boolean hasMoved = position(partition) != records.getNextOffset();
-                positions.replace(partition, at(records.getNextOffset()));
+                positions.replace(partition, TopicCalls.at(records.getNextOffset()));
                 if (records.getRecordsCount() > 0 || hasMoved) good.addPartitions(records);
             }
         }

@@ -4,11 +4,10 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
-import akkord.protocol.grpc.v1.Latest;
-import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.SkippedBatches;
 import akkord.protocol.grpc.v1.Start;
+import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareReply.AcquiredRange;
 import java.time.Duration;
@@ -22,9 +21,6 @@ import java.util.function.BooleanSupplier;
 
 /** A queue member's requests to partition leaders, sent as ordinary fetches. Any thread. */
 final class ShareFetch {
-
-    private static final Start LATEST =
-            Start.newBuilder().setLatest(Latest.getDefaultInstance()).build();
 
     private final Fetch fetch;
     /** The default that the gRPC API documents. */
@@ -49,7 +45,7 @@ final class ShareFetch {
     /** Fetches the partitions' readable ranges, for {@link #bounds} and {@link #refused}. */
     CompletionStage<FetchResponse> ends(List<SharePartition> partitions) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true);
-        partitions.forEach(each -> request.addPartitions(of(each.name, LATEST)));
+        partitions.forEach(each -> request.addPartitions(TopicCalls.from(each.name, TopicCalls.LATEST)));
         return ask(request);
     }
 
@@ -63,9 +59,9 @@ final class ShareFetch {
      */
     CompletionStage<Map<TopicPartition, ReadableLog>> news(List<SharePartition> partitions, Duration atMost) {
         FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setMaxWaitMs((int) atMost.toMillis());
-        partitions.forEach(each -> request.addPartitions(of(
+        partitions.forEach(each -> request.addPartitions(TopicCalls.from(
                 each.name,
-                at(Objects.requireNonNull(each.readable, "the readable range is unknown")
+                TopicCalls.at(Objects.requireNonNull(each.readable, "the readable range is unknown")
                         .end()))));
         return ask(request).thenApply(response -> {
             if (response.getPartitionsList().stream().anyMatch(PartitionRecords::hasError))
@@ -80,7 +76,7 @@ final class ShareFetch {
                 .setMaxBytes(1)
                 .setUntilEnd(true)
                 .setExactEnd(start.hasLatest())
-                .addPartitions(of(partition.name, start));
+                .addPartitions(TopicCalls.from(partition.name, start));
         return ask(request).thenApply(response -> {
             PartitionRecords records = only(response);
             if (records.hasError())
@@ -97,7 +93,7 @@ final class ShareFetch {
         FetchRequest.Builder request = FetchRequest.newBuilder()
                 .setMaxBytes((int) Math.min(maxBytes, partition.bytes(span)))
                 .setSkip(SkippedBatches.SKIPPED_BATCHES_MALFORMED)
-                .addPartitions(of(partition.name, at(offset)));
+                .addPartitions(TopicCalls.from(partition.name, TopicCalls.at(offset)));
         return ask(request).thenApply(ShareFetch::only);
     }
 
@@ -132,17 +128,5 @@ final class ShareFetch {
         boolean isWhole = uncommitted.getAsBoolean() || !records.hasLastStableOffset();
         long end = isWhole ? records.getHighWatermark() : records.getLastStableOffset();
         return new ReadableLog(records.getLogStartOffset(), end, NO_EPOCH);
-    }
-
-    private static Start at(long offset) {
-        return Start.newBuilder().setOffset(offset).build();
-    }
-
-    private static PartitionFetch of(TopicPartition partition, Start start) {
-        return PartitionFetch.newBuilder()
-                .setTopic(partition.topic())
-                .setPartition(partition.partition())
-                .setStart(start)
-                .build();
     }
 }
