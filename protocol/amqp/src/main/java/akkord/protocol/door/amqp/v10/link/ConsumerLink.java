@@ -61,10 +61,10 @@ final class ConsumerLink implements OpenLink, Drain.Steps {
     /** The queue cannot read a pulled message again, so that one is written whole. */
     private long pulledId = -1;
 
-/** The size of {@link #sending}, if it has left the buffer and so counts with the connection. */
-private long wholeBytes;
+    /** The size of {@link #sending}, if it has left the buffer and so counts with the connection. */
+    private long wholeBytes;
 
-private boolean isWholeCounted;
+    private boolean isWholeCounted;
 
     /** Includes the enlisted messages until their commit begins. */
     private int unsettled;
@@ -149,7 +149,8 @@ private boolean isWholeCounted;
             sending = new SentMessage(
                     next.id(), inPieces == null ? transfers.start(encoded) : transfers.start(encoded, inPieces::bytes));
             sending.delivery.setLinkedResource(sending);
-            large = inPieces; wholeBytes = inPieces == null ? encoded.size() : 0;
+            large = inPieces;
+            wholeBytes = inPieces == null ? encoded.size() : 0;
         }
         if (large == null) waiting.remove();
     }
@@ -170,7 +171,8 @@ private boolean isWholeCounted;
                 ? transfers.write()
                 : transfers.write((payload, transfer) -> loop.writePaced(payload, inPieces, transfer))
                         && inPieces.isCopied();
-        countWhole(!isWritten); if (!isWritten) return false;
+        countWhole(!isWritten);
+        if (!isWritten) return false;
         SentMessage sent = sending;
         if (sent == null) return true;
         sending = null;
@@ -182,13 +184,14 @@ private boolean isWholeCounted;
     }
 
     /** Counts a message while it waits for the client's session window. */
-private void countWhole(boolean waits) {
-if (waits == isWholeCounted) return;
-if (waits) context.memory().state().addOrRefuse(wholeBytes); else context.memory().state().release(wholeBytes);
-isWholeCounted = waits;
-}
+    private void countWhole(boolean waits) {
+        if (waits == isWholeCounted) return;
+        if (waits) context.memory().state().addOrRefuse(wholeBytes);
+        else context.memory().state().release(wholeBytes);
+        isWholeCounted = waits;
+    }
 
-private void giveBack(long id) {
+    private void giveBack(long id) {
         CompletableFuture<Void> returned = settle(id, Outcome.RELEASE);
         if (isReturning) return;
         isReturning = true;
@@ -379,7 +382,8 @@ private void giveBack(long id) {
 
     /** Also settles the deliveries in the engine, whose session would otherwise keep them. */
     private void returnMessages(Outcome ifUndecided) {
-        countWhole(false); if (large != null) loop.paced().writeRest();
+        countWhole(false);
+        if (large != null) loop.paced().writeRest();
         if (sending != null && large != null && !large.isCopied()) {
             // The buffer still has the message, and releases it below.
             sending.outcome = Outcome.RELEASE;
