@@ -36,6 +36,7 @@ class TidyTest {
             Map.entry("RehearseCommand.java", "polls while the build makes the archive of classes"),
             Map.entry("HandOverRehearsal.java", "polls while the build makes the archive of classes"),
             Map.entry("ReplicatedJournal.java", "waits between attempts to reopen, on a thread of its own"),
+            Map.entry("MovedLogs.java", "waits for leaders after a start, on a thread of its own"),
             Map.entry("DiskRate.java", "limits the rate of background threads"),
             Map.entry("StoreRequests.java", "waits for the object store, on the threads of a restore"),
             Map.entry("SpareTime.java", "limits the CPU share of background threads"),

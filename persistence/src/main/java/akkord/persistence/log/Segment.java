@@ -1,11 +1,11 @@
 package akkord.persistence.log;
 
 import akkord.persistence.log.batch.AbortedEntry;
-import akkord.persistence.log.batch.MaxTimestamps;
 import akkord.persistence.log.file.FileCache;
 import akkord.persistence.log.file.Force;
 import akkord.persistence.log.file.LogFiles;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.MaxTimestamps;
 import akkord.protocol.partition.DamagedLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

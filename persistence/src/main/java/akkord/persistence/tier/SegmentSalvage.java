@@ -1,12 +1,12 @@
 package akkord.persistence.tier;
 
-import akkord.persistence.log.batch.MaxTimestamps;
 import akkord.persistence.store.ObjectStore;
 import akkord.persistence.store.StoreException;
 import akkord.persistence.tier.SegmentIndex.Chunk;
 import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.MaxTimestamps;
 import akkord.protocol.partition.AbortedTransaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package akkord.persistence.tier;
 
-import akkord.persistence.log.batch.MaxTimestamps;
 import akkord.persistence.log.file.DiskRate;
 import akkord.persistence.log.producers.ProducerEntry;
 import akkord.persistence.log.producers.ProducerSnapshot;
@@ -11,6 +10,7 @@ import akkord.protocol.batch.BatchCheck;
 import akkord.protocol.batch.BatchFault;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.MaxTimestamps;
 import akkord.protocol.partition.AbortedTransaction;
 import akkord.protocol.partition.DamagedLogException;
 import akkord.protocol.partition.LogReader;

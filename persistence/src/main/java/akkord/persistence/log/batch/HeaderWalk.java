@@ -3,6 +3,7 @@ package akkord.persistence.log.batch;
 import akkord.persistence.log.producers.ProducerTable;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.codec.MaxTimestamps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,6 @@
-package akkord.persistence.log.batch;
+package akkord.protocol.codec;
 
 import akkord.protocol.batch.RecordBatch;
-import akkord.protocol.codec.BatchReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -13,7 +12,7 @@ public final class MaxTimestamps {
     private MaxTimestamps() {}
 
     /** Whether {@link #of} needs the whole batch, not only its header. */
-    static boolean needsRecords(ByteBuffer batches, int at) {
+    public static boolean needsRecords(ByteBuffer batches, int at) {
         return RecordBatch.maxTimestamp(batches, at) < 0
                 && RecordBatch.baseTimestamp(batches, at) >= 0
                 && RecordBatch.recordCount(batches, at) > 0
