@@ -38,6 +38,7 @@ import java.net.SocketException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -275,6 +276,21 @@ class SharedLimitsTest {
     @Order(7)
     void idleConnectionsOfStomp() throws Exception {
         connectUntilRefused(GoodClients.STOMP_PORT, "CONNECT\naccept-version:1.2\nhost:/\n\n\0", "CONNECTED");
+    }
+
+    @Test
+    @Order(8)
+    void unfinishedCursorsOfSql() throws Exception {
+        var sql = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + GoodClients.POSTGRES_PORT
+                + "/akkord?user=akkord&defaultRowFetchSize=1&localSocketAddress=127.0.0.2");
+        careless.add(sql);
+        sql.setAutoCommit(false);
+        int runningMax = 4;
+        for (int count = 0; count < runningMax; count++)
+            assertThat(sql.createStatement()
+                            .executeQuery("select * from generate_series(1, 2000000)")
+                            .next())
+                    .isTrue();
     }
 
     @Test

@@ -200,6 +200,7 @@ public final class SqlService {
         statement.setUser(who.principal().equals(Caller.ANONYMOUS) ? DEFAULT_USER : who.name());
         return EngineStatement.source(
                 pool,
+                caller.caller(),
                 statement.build(),
                 () -> new TopicReads(context, caller, columns),
                 NodeMemory.of(context.system()));

@@ -2,6 +2,8 @@ package akkord.protocol.services.sql.process;
 
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.CallerLimit;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import java.nio.file.Path;
@@ -29,7 +31,7 @@ public final class EnginePool {
      */
     public record Size(int processes, int statements, int waitingMax, String setting) {}
 
-    private record Turn(boolean isIsolated, CompletableFuture<EngineProcess> process) {}
+    private record Turn(Caller caller, boolean isIsolated, CompletableFuture<EngineProcess> process) {}
 
     private static final class Slot {
         final EngineProcess process;
@@ -46,6 +48,7 @@ public final class EnginePool {
     private final EngineCommand command;
     private final Path folder;
     private final Size size;
+    private final CallerLimit running;
     private final List<Slot> slots = new ArrayList<>();
     private final Deque<Turn> waiting = new ArrayDeque<>();
     private long started;
@@ -57,6 +60,7 @@ public final class EnginePool {
         this.command = command;
         this.folder = folder;
         this.size = size;
+        this.running = new CallerLimit(size.statements());
     }
 
     /** Deletes the folders that earlier processes left when the machine stopped. Blocks. */
@@ -65,20 +69,21 @@ public final class EnginePool {
     }
 
     /** Call {@link #release} once for the result. Cancelling the future gives up the wait. */
-    synchronized CompletableFuture<EngineProcess> acquire(boolean isIsolated) {
+    synchronized CompletableFuture<EngineProcess> acquire(Caller caller, boolean isIsolated) {
         if (isClosed) return CompletableFuture.failedFuture(stopping());
         waiting.removeIf(turn -> turn.process().isDone());
-        EngineProcess free = waiting.isEmpty() ? take(isIsolated) : null;
+        EngineProcess free = nextTurn() == null ? take(caller, isIsolated) : null;
         if (free != null) return CompletableFuture.completedFuture(free);
         if (waiting.size() >= size.waitingMax()) return CompletableFuture.failedFuture(busy());
         CompletableFuture<EngineProcess> turn = new CompletableFuture<>();
-        waiting.add(new Turn(isIsolated, turn));
+        waiting.add(new Turn(caller, isIsolated, turn));
         Cancellable timer = schedule(command.settings().waitMax(), () -> turn.completeExceptionally(busy()));
         turn.whenComplete((process, failure) -> timer.cancel());
         return turn;
     }
 
-    synchronized void release(EngineProcess process) {
+    synchronized void release(Caller caller, EngineProcess process) {
+        running.release(caller);
         for (Slot slot : slots) {
             if (!slot.process.equals(process) || --slot.statements > 0) continue;
             if (process.isBloated()) endIfIdle(slot);
@@ -106,8 +111,8 @@ public final class EnginePool {
         return system.scheduler().scheduleOnce(delay, task, system.executionContext());
     }
 
-    private @Nullable EngineProcess take(boolean isIsolated) {
-        if (slots.stream().mapToInt(slot -> slot.statements).sum() >= size.statements()) return null;
+    private @Nullable EngineProcess take(Caller caller, boolean isIsolated) {
+        if (!running.hasRoomFor(caller)) return null;
         List<Slot> alike =
                 slots.stream().filter(slot -> slot.isIsolated == isIsolated).toList();
         Slot chosen = alike.stream()
@@ -121,6 +126,7 @@ public final class EnginePool {
         }
         chosen.isIsolated = isIsolated;
         chosen.statements++;
+        running.tryAcquire(caller);
         chosen.idleTimer.cancel();
         return chosen.process;
     }
@@ -143,17 +149,23 @@ public final class EnginePool {
         if (slot.statements == 0) slot.process.kill(stopping());
     }
 
+    /** The oldest waiting statement whose caller may run one more. */
+    private @Nullable Turn nextTurn() {
+        return waiting.stream()
+                .filter(turn -> !turn.process().isDone() && running.hasRoomFor(turn.caller()))
+                .findFirst()
+                .orElse(null);
+    }
+
     private void serveWaiting() {
-        while (!waiting.isEmpty()) {
-            if (waiting.element().process().isDone()) {
-                waiting.remove();
-                continue;
-            }
-            EngineProcess free = take(waiting.element().isIsolated());
+        while (true) {
+            Turn turn = nextTurn();
+            if (turn == null) return;
+            EngineProcess free = take(turn.caller(), turn.isIsolated());
             if (free == null) return;
-            CompletableFuture<EngineProcess> turn = waiting.remove().process();
+            waiting.remove(turn);
             system.executionContext().execute(() -> {
-                if (!turn.complete(free)) release(free);
+                if (!turn.process().complete(free)) release(turn.caller(), free);
             });
         }
     }

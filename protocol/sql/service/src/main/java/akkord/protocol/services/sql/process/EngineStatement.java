@@ -11,6 +11,7 @@ import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.security.Caller;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import java.time.Duration;
@@ -38,6 +39,7 @@ public final class EngineStatement implements EngineProcess.Session {
     private static final int VALUE_BYTES = 80;
 
     private final EnginePool pool;
+    private final Caller caller;
     private final RunStatement run;
     private final EngineCalls calls;
     private final MemoryAccount memory;
@@ -60,8 +62,9 @@ public final class EngineStatement implements EngineProcess.Session {
     private volatile boolean isWaiting;
     private volatile long heardNanos = System.nanoTime();
 
-    private EngineStatement(EnginePool pool, RunStatement run, EngineCalls calls, MemoryBudget budget) {
+    private EngineStatement(EnginePool pool, Caller caller, RunStatement run, EngineCalls calls, MemoryBudget budget) {
         this.pool = pool;
+        this.caller = caller;
         this.run = run;
         this.calls = calls;
         this.memory = budget.open(Pool.IN_FLIGHT);
@@ -69,15 +72,16 @@ public final class EngineStatement implements EngineProcess.Session {
 
     /** Each run of the source runs the statement. It never fails: its last element is {@code done} or {@code error}. */
     public static Source<FromEngine, NotUsed> source(
-            EnginePool pool, RunStatement run, Supplier<EngineCalls> calls, MemoryBudget budget) {
+            EnginePool pool, Caller caller, RunStatement run, Supplier<EngineCalls> calls, MemoryBudget budget) {
         return Source.unfoldResourceAsync(
-                () -> CompletableFuture.completedFuture(new EngineStatement(pool, run, calls.get(), budget).start()),
+                () -> CompletableFuture.completedFuture(
+                        new EngineStatement(pool, caller, run, calls.get(), budget).start()),
                 EngineStatement::next,
                 EngineStatement::close);
     }
 
     private synchronized EngineStatement start() {
-        CompletableFuture<EngineProcess> acquired = pool.acquire(Isolation.isNeeded(run));
+        CompletableFuture<EngineProcess> acquired = pool.acquire(caller, Isolation.isNeeded(run));
         turn = acquired;
         acquired.whenComplete((free, failure) -> {
             if (failure == null) begin(free);
@@ -88,7 +92,7 @@ public final class EngineStatement implements EngineProcess.Session {
 
     private synchronized void begin(EngineProcess free) {
         if (isAnswered) {
-            pool.release(free);
+            pool.release(caller, free);
             return;
         }
         process = free;
@@ -158,7 +162,7 @@ public final class EngineStatement implements EngineProcess.Session {
         timer.cancel();
         calls.close();
         running.close(number);
-        pool.release(running);
+        pool.release(caller, running);
     }
 
     @Override
