@@ -20,6 +20,7 @@ import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.sql.process.SqlErrors;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
+import akkord.protocol.time.Backoff;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -93,9 +94,8 @@ final class LiveRunner {
                 isIsolated |= failure instanceof SqlFailure sql && sql.state() == SqlState.OUT_OF_MEMORY;
             }
             pause(backoffMillis);
-            backoffMillis = Math.min(
-                    2 * backoffMillis,
-                    context.settings().live().retryBackoffMax().toMillis());
+            backoffMillis =
+                    new Backoff(1, context.settings().live().retryBackoffMax().toMillis()).after(backoffMillis);
         }
     }
 
