@@ -68,8 +68,11 @@ class StoreRestoreTest {
             lost.write("quiet", "waits");
             for (String topic : List.of("small", "large", "damaged")) lost.create(topic, 1, 1, Map.of());
             lost.write("small", "kept");
-            lost.write("large", "x".repeat(200_000));
+
             lost.write("damaged", "to be damaged");
+            try (var producer = lost.producer(Map.of())) {
+                producer.send(new ProducerRecord<>("large", LARGE)).get();
+            }
             lost.commit("readers", "quiet", new OffsetAndMetadata(1));
             try (var producer = lost.producer(Map.of("transactional.id", "ledger"))) {
                 producer.initTransactions();

@@ -77,19 +77,24 @@ final class MirrorAdmin {
         return response.build();
     }
 
-    /** Leaves the login out if the cluster has no secret, because anybody could then decrypt it. */
     private ExportedMirror exported(MirrorImage mirror) {
         MirrorImage.Source bare = MirroredSite.with(
                 new MirrorImage.Source(mirror.source().servers(), Map.of()), MirroredSite.of(mirror.source()));
         boolean hasLogin = !context.logins()
                 .decrypted(mirror.source(), context.metadata().image().clusterId())
                 .equals(Optional.of(bare));
-        boolean keepsLogin = hasLogin && context.logins().hasSecret();
-        MirrorImage.Source way = keepsLogin ? context.encrypted(mirror).source() : bare;
+        Optional<MirrorImage.Source> login = hasLogin
+                ? context.logins()
+                        .exported(
+                                mirror.source(),
+                                mirror.schemaRegistry(),
+                                context.metadata().image().clusterId())
+                : Optional.empty();
+        MirrorImage.Source way = login.orElse(bare);
         ExportedMirror.Builder exported = ExportedMirror.newBuilder()
                 .setSourceClusterId(mirror.sourceClusterId())
                 .addAllCopiedAcls(mirror.copiedAcls())
-                .setLacksLogin(hasLogin && !keepsLogin);
+                .setLacksLogin(hasLogin && login.isEmpty());
         exported.getDefinitionBuilder()
                 .setName(mirror.name())
                 .setSource(MirrorSource.newBuilder().setServers(way.servers()).putAllProperties(way.properties()))

@@ -12,9 +12,11 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -29,6 +31,9 @@ public final class MirrorLogins {
     /** The property of an encrypted source: the nonce and the cipher text, in Base64. */
     private static final String ENCRYPTED = "akkord.encrypted";
 
+    /** Among the encrypted properties of an exported login: the only schema registry that may get it. */
+    private static final String REGISTRY = "akkord.registry";
+
     private static final String PURPOSE = "key of the logins of mirrors";
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
@@ -40,8 +45,28 @@ public final class MirrorLogins {
         secretKeys = secret.map(known -> known.keys(PURPOSE)).orElse(List.of());
     }
 
-    boolean hasSecret() {
-        return !secretKeys.isEmpty();
+    /**
+     * Encrypts a login for a backup, tied to all its addresses, so that an edited backup cannot send it elsewhere. Empty if it cannot be
+     * read, or if the cluster has no secret, because anybody could then decrypt it.
+     */
+    Optional<MirrorImage.Source> exported(MirrorImage.Source stored, String registry, String clusterId) {
+        if (secretKeys.isEmpty()) return Optional.empty();
+        return decrypted(stored, clusterId).map(plain -> {
+            Map<String, String> properties = new HashMap<>(plain.properties());
+            properties.putIfAbsent(REGISTRY, registry);
+            return encrypted(new MirrorImage.Source(plain.servers(), properties), secretKeys.get(0));
+        });
+    }
+
+    static boolean isForRegistry(MirrorImage.Source decrypted, String registry) {
+        return decrypted.properties().getOrDefault(REGISTRY, registry).equals(registry);
+    }
+
+    /** Returns the source with only the properties that its operator gave. */
+    static MirrorImage.Source asGiven(MirrorImage.Source decrypted) {
+        Map<String, String> properties = new HashMap<>(decrypted.properties());
+        properties.keySet().removeAll(Set.of(REGISTRY, MirrorImage.SITE_PROPERTY));
+        return new MirrorImage.Source(decrypted.servers(), properties);
     }
 
     /** The source encrypted with the key in use. It is unchanged if it is so already, or cannot be read. */

@@ -28,7 +28,7 @@ final class MirrorRights {
             row("Mirrors/Verify").needsOnCluster(ALTER),
             row("Mirrors/Delete").needsOnCluster(ALTER),
             row("Mirrors/ExportMirrors").needsOnCluster(ALTER),
-            row("Mirrors/ImportMirror").needsOnCluster(ALTER),
+            row("Mirrors/ImportMirror").needsOnCluster(ALTER).shows(MirrorRights::described),
             row("Mirrors/MeasureNode").openTo(Audience.NODES));
 
     private MirrorRights() {}

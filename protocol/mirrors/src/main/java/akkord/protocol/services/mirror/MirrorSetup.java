@@ -217,7 +217,7 @@ final class MirrorSetup {
                 in.getSource().getServers(), in.getSource().getPropertiesMap());
         MirrorImage.Source plain =
                 context.logins().decrypted(way, clusterId).orElse(new MirrorImage.Source(way.servers(), Map.of()));
-        SourceProperties.check(MirroredSite.with(plain, ""));
+        SourceProperties.check(MirrorLogins.asGiven(plain));
         target.store(new MirrorImage(
                 in.getName(),
                 0,

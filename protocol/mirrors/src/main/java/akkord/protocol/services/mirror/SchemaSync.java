@@ -38,7 +38,11 @@ final class SchemaSync {
             }
         };
         try {
-            String authorization = SourceProperties.registryAuthorization(context.decrypted(mirror.source()));
+            MirrorImage.Source login = context.decrypted(mirror.source());
+            if (!MirrorLogins.isForRegistry(login, mirror.schemaRegistry()))
+                throw new IOException(
+                        "the mirror's login was stored for another registry: give it again with `akkord mirror alter`");
+            String authorization = SourceProperties.registryAuthorization(login);
             new RegistryImport(
                             mirror.schemaRegistry(),
                             authorization,

@@ -49,4 +49,22 @@ class MirrorLoginsTest {
 
         assertThat(with(OLD).decrypted(moved, CLUSTER)).isEmpty();
     }
+
+    @Test
+    void anExportedLoginStaysTiedToItsRegistryAndItsSite() {
+        Source exported = with(OLD)
+                .exported(MirroredSite.with(PLAIN, "east:8080"), "https://registry", CLUSTER)
+                .orElseThrow();
+        Source edited = with(OLD)
+                .exported(MirroredSite.with(exported, "elsewhere:8080"), "https://elsewhere", "other")
+                .orElseThrow();
+
+        Source login = with(OLD).decrypted(edited, "other").orElseThrow();
+
+        assertThat(MirroredSite.of(login)).isEqualTo("east:8080");
+        assertThat(MirrorLogins.isForRegistry(login, "https://registry")).isTrue();
+        assertThat(MirrorLogins.isForRegistry(login, "https://elsewhere")).isFalse();
+        assertThat(new MirrorLogins(Optional.empty()).exported(PLAIN, "", CLUSTER))
+                .isEmpty();
+    }
 }
