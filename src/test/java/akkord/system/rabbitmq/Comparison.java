@@ -1,5 +1,6 @@
 package akkord.system.rabbitmq;
 
+import akkord.system.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,13 +8,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 
 /** Runs each step at both brokers, and then waits until their clients have seen the same. */
 final class Comparison<C extends Comparison.Client> implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("akkord.rabbitmq.patience-seconds", 90));
-    private static final long POLL_NANOS = 50_000_000;
+    private static final Duration POLL = Duration.ofMillis(50);
 
     /** The client of one broker. */
     interface Client extends AutoCloseable {
@@ -62,7 +62,7 @@ final class Comparison<C extends Comparison.Client> implements AutoCloseable {
             agreed = expected.equals(actual) ? expected : null;
             if (agreed != null) continue;
             if (System.nanoTime() > deadline) throw difference(differences(expected, actual));
-            LockSupport.parkNanos(POLL_NANOS);
+            Pause.of(POLL);
         }
     }
 
