@@ -2,14 +2,35 @@ package akkord.protocol.door.mqtt.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.packet.ClientPacket;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.state.Generation;
 import akkord.protocol.door.mqtt.state.HeapTable;
+import akkord.protocol.door.mqtt.state.Offsets;
+import akkord.protocol.door.mqtt.state.Origin;
+import akkord.protocol.door.mqtt.state.Owner;
+import akkord.protocol.door.mqtt.state.RetainedMessage;
+import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.door.mqtt.state.SessionRecords;
+import akkord.protocol.door.mqtt.state.SessionTable;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.SortedTable;
+import akkord.protocol.door.mqtt.state.StateKey;
+import akkord.protocol.grpc.v1.MqttPresence;
+import akkord.protocol.grpc.v1.MqttSession;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,5 +83,66 @@ class DiskCacheTest {
             }
         }
         assertThat(folder).doesNotExist();
+    }
+
+    /** {@code -Dakkord.mqtt.devices=1000000} loads a whole fleet, one shard after the other, as a starting node does. */
+    @Test
+    void aFleetsSessionsAndRetainedMessagesComeBackFromTheDisk(@TempDir Path folder) {
+        int devices = Integer.getInteger("akkord.mqtt.devices", 6000);
+        int perShard = devices / Shards.COUNT;
+        MqttSession.Builder session = MqttSession.newBuilder().setSequence(1);
+        for (int partition = 0; partition < 3; partition++)
+            session.addPosition(Offsets.stored(new TopicIdPartition(new TopicId(1, 1), partition), 1));
+        MqttPresence offline = MqttPresence.newBuilder()
+                .setPhase(MqttPresence.Phase.PHASE_OFFLINE)
+                .setSessionExpirySeconds(-1)
+                .setPrincipal("User:ANONYMOUS")
+                .build();
+        List<Integer> numbers =
+                new ArrayList<>(IntStream.range(0, perShard).boxed().toList());
+        Collections.shuffle(numbers, new Random(1));
+        try (DiskCache cache = new DiskCache(folder.resolve("cache"), 21L * devices)) {
+            for (int shard : Shards.SPREAD) {
+                SessionTable sessions =
+                        new SessionTable(new SessionRecords(shard, ClientPacket.FOREVER_SECONDS), cache::create);
+                RetainedMessages retained = new RetainedMessages(cache::create);
+                for (int number : numbers) {
+                    session.clearSubscriptions().addSubscriptionsBuilder().setFilter("commands/" + number);
+                    sessions.apply(0, StateKey.session("device" + number, 1).set(session.build()));
+                    sessions.apply(1, StateKey.presence("device" + number, 1).set(offline));
+                    retained.set(state(number));
+                }
+
+                assertThat(List.of(sessions.totals().getSessions(), retained.count()))
+                        .containsOnly((long) perShard);
+                for (int number : numbers.subList(0, 100)) {
+                    Owner owner = Objects.requireNonNull(
+                            sessions.get("device" + number).current());
+                    assertThat(Objects.requireNonNull(owner.checkpoint())
+                                    .session()
+                                    .getSubscriptions(0)
+                                    .getFilter())
+                            .isEqualTo("commands/" + number);
+                    assertThat(retained.get("state/" + number)).isEqualTo(state(number));
+                }
+            }
+
+            assertThat(folder.resolve("cache/tables").toFile().length()).isBetween(200L * devices, 2000L * devices);
+        }
+    }
+
+    private static RetainedMessage state(int number) {
+        Message message = new Message(
+                "state/" + number,
+                ByteString.copyFrom(new byte[100]),
+                1,
+                true,
+                Message.Properties.NONE,
+                "device" + number);
+        return new RetainedMessage(
+                message,
+                MessageRecords.UNDATED,
+                new Origin(new TopicIdPartition(new TopicId(1, 1), 0), number),
+                new Generation(1, number));
     }
 }
