@@ -9,25 +9,29 @@ import akkord.protocol.services.access.PeerClients;
 import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
+import com.google.common.collect.Maps;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /** Sends queries to the nodes that hold their shards, and retries while a shard moves or loads. Any thread. */
 public final class ShardQueries {
 
-    /** The first call to a node that does not answer is given up after this time, and each later one after as long as the query has taken. */
-    private static final long CALL_MILLIS_MIN = 2000;
+    /** How often a waiting call looks whether its shards have moved. */
+    private static final long CHECK_MILLIS = 500;
 
     private static final long BACKOFF_MILLIS_MIN = 10;
     private static final long BACKOFF_MILLIS_MAX = 500;
@@ -52,22 +56,21 @@ public final class ShardQueries {
 
     /** Returns a page for each shard of the request. Fails after the timeout. */
     public CompletionStage<Map<Integer, MqttShardPage>> ask(ReadMqttShardsRequest request) {
-        return retrying(callMillis -> attempt(request, callMillis), SteadyTime.millis());
+        return retrying(() -> attempt(request), SteadyTime.millis());
     }
 
     /** Completes when this node has loaded the common shard. Fails after the timeout. */
     public CompletionStage<Shard> common() {
-        return retrying(
-                callMillis -> CompletableFuture.completedFuture(held.require(Shards.COMMON)), SteadyTime.millis());
+        return retrying(() -> CompletableFuture.completedFuture(held.require(Shards.COMMON)), SteadyTime.millis());
     }
 
     public void close() {
         isClosed = true;
     }
 
-    private <T> CompletionStage<T> retrying(Function<Long, CompletionStage<T>> attempt, long beganMillis) {
-        return CompletableFuture.completedFuture(Math.max(CALL_MILLIS_MIN, SteadyTime.millis() - beganMillis))
-                .thenCompose(attempt)
+    private <T> CompletionStage<T> retrying(Supplier<CompletionStage<T>> attempt, long beganMillis) {
+        return CompletableFuture.completedFuture(attempt)
+                .thenCompose(Supplier::get)
                 .exceptionallyCompose(failure -> {
                     long elapsedMillis = SteadyTime.millis() - beganMillis;
                     if (isClosed || elapsedMillis >= timeoutMillis) return CompletableFuture.failedFuture(failure);
@@ -77,10 +80,11 @@ public final class ShardQueries {
                 });
     }
 
-    private CompletionStage<Map<Integer, MqttShardPage>> attempt(ReadMqttShardsRequest request, long callMillis) {
+    private CompletionStage<Map<Integer, MqttShardPage>> attempt(ReadMqttShardsRequest request) {
+        Map<Integer, Optional<NodeImage>> targets = targets(request);
         Map<Optional<NodeImage>, ReadMqttShardsRequest.Builder> byNode = new HashMap<>();
         request.getShardsMap().forEach((shard, offset) -> byNode.computeIfAbsent(
-                        held.get(shard) != null ? Optional.empty() : otherHolder.apply(shard),
+                        Objects.requireNonNull(targets.get(shard)),
                         first -> request.toBuilder().clearShards())
                 .putShards(shard, offset));
         Map<Integer, MqttShardPage> pages = new ConcurrentHashMap<>();
@@ -89,8 +93,28 @@ public final class ShardQueries {
                 (node.isEmpty() ? held.read(part.build()) : peers.of(node.get()).readShards(part.build()))
                         .thenAccept(response -> pages.putAll(response.getPagesMap()))
                         .toCompletableFuture()));
-        return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
-                .orTimeout(callMillis, TimeUnit.MILLISECONDS)
-                .thenApply(all -> pages);
+        CompletableFuture<Void> all = CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
+                .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS);
+        failIfMoved(all, () -> !targets(request).equals(targets));
+        return all.thenApply(answered -> pages);
+    }
+
+    /** By shard: the node to ask, unless it is this one. */
+    private Map<Integer, Optional<NodeImage>> targets(ReadMqttShardsRequest request) {
+        return Maps.toMap(
+                request.getShardsMap().keySet(),
+                shard -> held.get(shard) != null ? Optional.empty() : otherHolder.apply(shard));
+    }
+
+    /** A frozen node loses its shards. One that keeps them is only slow, and repeating the call would add to its load. */
+    private void failIfMoved(CompletableFuture<Void> call, BooleanSupplier hasMoved) {
+        call.copy().completeOnTimeout(null, CHECK_MILLIS, TimeUnit.MILLISECONDS).thenRun(() -> {
+            if (call.isDone()) return;
+            if (hasMoved.getAsBoolean())
+                call.completeExceptionally(Status.UNAVAILABLE
+                        .withDescription("a shard has moved to another node")
+                        .asRuntimeException());
+            else failIfMoved(call, hasMoved);
+        });
     }
 }
