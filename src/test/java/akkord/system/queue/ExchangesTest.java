@@ -53,6 +53,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -76,7 +79,8 @@ class ExchangesTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        node = new EmbeddedNode(folder, Map.of());
+        // Commits must work although their call timeout is above the longest transaction.
+        node = new EmbeddedNode(folder, Map.of("broker.transaction.max.timeout.ms", "29000"));
     }
 
     @AfterAll
@@ -444,6 +448,43 @@ class ExchangesTest {
     }
 
     @Test
+    void anUnusedDelayQueueStaysWhileAnOpenTransactionHoldsBackItsMessages() throws Exception {
+        client.queue("held-jobs", true, PLAIN);
+        Map<String, Object> settings = node.kafka("admin");
+        settings.putAll(Map.of("transactional.id", "holder", "transaction.timeout.ms", 29_000));
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            client.queue(
+                    "held-delay",
+                    true,
+                    Map.of(
+                            "x-message-ttl",
+                            100,
+                            "x-expires",
+                            1_000,
+                            "x-dead-letter-exchange",
+                            "",
+                            "x-dead-letter-routing-key",
+                            "held-jobs"));
+            Inbox keepsInUse = new Inbox(client.queues, "held-delay", 1);
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("held-delay", "aborted")).get();
+            client.publish("", "held-delay", "job");
+            await(keepsInUse.subscription.close());
+            client.queue("held-witness", true, Map.of("x-expires", 4_000));
+            Eventually.holds("a younger queue has expired", WITHIN, () -> await(client.queues.find("held-witness"))
+                    .isEmpty());
+
+            assertThat(await(client.queues.find("held-delay"))).isPresent();
+            producer.abortTransaction();
+        }
+
+        assertThat(new Inbox(client.queues, "held-jobs", 10).accept(1)).containsExactly("job");
+        Eventually.holds("the delay queue is deleted", WITHIN, () -> await(client.queues.find("held-delay"))
+                .isEmpty());
+    }
+
+    @Test
     void aFullQueueHoldsUpNoOtherDestinationAndGetsItsLettersLater() throws Exception {
         client.exchange("retries", DIRECT);
         client.queue("retry-shared", true, Map.of("x-message-ttl", 0, "x-dead-letter-exchange", "retries"));
@@ -597,6 +638,21 @@ class ExchangesTest {
             assertThat(await(client.queues.describe(queue)).counts().acknowledgedTotal())
                     .isEqualTo(1);
         deleteTopic("all-small");
+    }
+
+    @Test
+    void aCommitSkipsTheAcknowledgementsOfADeletedQueue() throws Exception {
+        for (String queue : List.of("deleted-in", "deleted-out")) client.queue(queue, true, PLAIN);
+        client.publish("", "deleted-in", "job");
+        Inbox inbox = new Inbox(client.queues, "deleted-in", 1);
+        Transaction transaction = client.host.transaction();
+        transaction.publish("", message("deleted-out", "result", PLAIN), List.of());
+        transaction.settle(inbox.subscription, List.of(inbox.next().id()), Outcome.ACK);
+        deleteTopic("deleted-in");
+
+        await(transaction.commit());
+
+        assertThat(client.ready("deleted-out")).containsExactly("result");
     }
 
     @Test

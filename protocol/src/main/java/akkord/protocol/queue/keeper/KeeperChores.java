@@ -30,7 +30,7 @@ public interface KeeperChores {
     /** Publishes some of the messages, from the first on, to the dead-letter queue or exchange. */
     CompletionStage<Copy> copyDeadLetters(TopicId queue, Letters letters);
 
-    /** Completes when the keeper knows every message that was confirmed before this call. */
+    /** Completes when the keeper knows every message that was confirmed before this call. Fails while a transaction is open. */
     CompletionStage<?> catchUp(TopicId queue);
 
     /** Aborts the transaction unless it has committed, and tells the keeper the outcome. */

@@ -1,5 +1,7 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
@@ -44,8 +46,15 @@ record Chores(
     }
 
     @Override
-    public CompletionStage<?> catchUp(TopicId queue) {
-        return keepers.catchUp(catalog.require(queue));
+    public CompletionStage<?> catchUp(TopicId id) {
+        StoredQueue queue = catalog.require(id);
+        return reader.highWatermark(queue)
+                .thenCompose(confirmed -> keepers.catchUp(queue).thenAccept(known -> {
+                    if (known < confirmed)
+                        throw new RefusedException(
+                                ErrorCode.OFFSET_NOT_AVAILABLE,
+                                "an open transaction holds back messages of the queue \"" + queue.name() + "\"");
+                }));
     }
 
     @Override

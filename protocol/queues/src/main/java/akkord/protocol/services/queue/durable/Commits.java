@@ -70,6 +70,10 @@ final class Commits {
     }
 
     CompletionStage<Void> commit(CommitWork work) {
+        // The messages of a deleted queue need no settlement.
+        work.settlements.keySet().removeIf(each -> !each.consumer()
+                .queue()
+                .existsIn(context.metadata().image()));
         int parts = work.queues.size() + work.topics.size() + work.settlements.size();
         if (parts == 0) return completedFuture(null);
         CompletionStage<Void> single = parts == 1 ? inOneWrite(work) : null;
@@ -122,9 +126,12 @@ final class Commits {
         if (last != null
                 && SteadyTime.millis() - last.sinceMillis < Duration.ofHours(1).toMillis())
             return completedFuture(last.next);
+        long timeoutMillis = Math.min(
+                context.settings().callTimeout().toMillis(),
+                context.broker().get().integer("transaction.max.timeout.ms"));
         BeginTransactionRequest request = BeginTransactionRequest.newBuilder()
                 .setTransactionalId(ID_PREFIX + context.nodeId() + "-" + UUID.randomUUID())
-                .setTimeoutMs((int) context.settings().callTimeout().toMillis())
+                .setTimeoutMs((int) timeoutMillis)
                 .build();
         return keepers.retrying(() -> context.transactions().begin(request))
                 .thenApply(begun -> id(begun.getTransaction()));

@@ -2,6 +2,7 @@ package akkord.protocol.services.queue.durable;
 
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.backup.BackupHolds;
+import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Transactions;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The parts of the node that durable queues use.
@@ -40,6 +42,7 @@ public record DurableContext(
         BooleanSupplier isStopping,
         Executor executor,
         Executor blocking,
+        Supplier<BrokerSettings> broker,
         DurableSettings settings) {
 
     CompletableFuture<Void> after(Duration pause) {

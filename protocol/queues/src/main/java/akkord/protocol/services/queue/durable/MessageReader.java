@@ -92,6 +92,14 @@ final class MessageReader {
                 .thenApply(read -> checked(queue, read).getNextOffset());
     }
 
+    /** The offset after the last confirmed message. It is above {@link #end} while a transaction is open. */
+    CompletionStage<Long> highWatermark(StoredQueue queue) {
+        return fetch(
+                        queue,
+                        request(queue, TopicCalls.LATEST, 1).setUntilEnd(true).setUncommitted(true))
+                .thenApply(read -> checked(queue, read).getNextOffset());
+    }
+
     /**
      * Waits for memory, and reads about one batch's bytes, which the account then counts.
      *

@@ -130,6 +130,7 @@ public final class QueueServices implements QueueModule {
                 () -> CoordinatedShutdown.get(system).getShutdownReason().isPresent(),
                 system.executionContext(),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")),
+                context::broker,
                 settings());
         return new DurableQueues(
                 inside, exchanges::get, (queue, message) -> temporary.get().deadLetterRefused(queue, message));
