@@ -24,6 +24,7 @@ import akkord.system.Eventually;
 import akkord.system.Ports;
 import akkord.system.RunningNode;
 import akkord.system.mqtt.MqttSocket.Options;
+import com.google.common.collect.Lists;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,7 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -579,6 +582,67 @@ class MqttTest {
     }
 
     @Test
+    void aRepeatedSubscribeGetsARetainedMessageWhoseUnreadRecordWasDeleted() throws Exception {
+        try (Admin topics = Admin.create(Map.of("bootstrap.servers", node.kafkaServer()))) {
+            createRoutedTopic(topics, "trimmed", 1);
+            Options oneAtATime =
+                    client("trimmed").persistent().with(Bytes.of(0x21).two(1));
+            MqttSocket leaving = connect(oneAtATime).subscribe("trimmed/#", 1).subscribe("unacknowledged", 1);
+            MqttSocket publisher = connect(client("")).publish("unacknowledged", "first");
+            leaving.message();
+            leaving.disconnect();
+            publisher.publish("trimmed/door", "open", 1, true);
+            assertThat(connect(client("")).subscribe("trimmed/#", 1).payloads(1))
+                    .containsExactly("open");
+            topics.deleteRecords(Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+
+            // The unacknowledged message keeps the session from reading the log before its SUBSCRIBE.
+            MqttSocket returned = connect(oneAtATime).subscribe("trimmed/#", 1);
+            publisher.publish("trimmed/end", "end");
+            assertThat(returned.payloads(2)).containsExactly("first", "open");
+        }
+    }
+
+    @Test
+    void aBacklogKeepsTheOrderOfRetainedValuesAcrossANewRouteAndAddedPartitions() throws Exception {
+        connect(client("moved").persistent()).subscribe("moved/#", 1).disconnect();
+        List<String> names =
+                numbers(30).stream().map(number -> "moved/" + number).toList();
+        try (Admin topics = Admin.create(Map.of("bootstrap.servers", node.kafkaServer()))) {
+            for (int value = 0; value < 3; value++) {
+                if (value == 1) createRoutedTopic(topics, "moved", 2);
+                if (value == 2)
+                    topics.createPartitions(Map.of("moved", NewPartitions.increaseTo(11)))
+                            .all()
+                            .get();
+                for (String name : value == 1 ? Lists.reverse(names) : names)
+                    connect(client(name)).publish(name, "" + value, 1, true).disconnect();
+            }
+        }
+
+        Map<String, String> values = new HashMap<>();
+        for (Packet each : connect(client("moved").persistent()).take(3 * names.size()))
+            values.merge(each.topic, each.payload, String::concat);
+        assertThat(values.values()).containsOnly("012");
+    }
+
+    @Test
+    void aCopiedRecordWithoutAnMqttTopicIsNotRetained() throws Exception {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", node.kafkaServer()), new StringSerializer(), new StringSerializer())) {
+            ProducerRecord<String, String> copy = new ProducerRecord<>("mqtt", "copy");
+            for (String name : List.of("mqtt-qos", "mqtt-client-id", "mqtt-retain"))
+                copy.headers().add(name, "1".getBytes(UTF_8));
+            producer.send(copy).get();
+        }
+        MqttSocket subscriber = connect(client("")).subscribe("+", 1).publish("copied", "end");
+        for (Packet each = subscriber.message(); !each.topic.equals("copied"); each = subscriber.message())
+            assertThat(each.payload).isNotEqualTo("copy");
+    }
+
+    @Test
     void theRetainedValueIsTheOneThatSubscribersGotLast() {
         int topics = 500;
         MqttSocket watcher = connect(client("")).subscribe("race/+", 1);
@@ -874,6 +938,17 @@ class MqttTest {
         assertThat(bystander.publish("calm", "still here").payloads(1)).containsExactly("still here");
         Eventually.holds(
                 "the log names the cause", WITHIN, () -> node.logTail().contains("a string is not valid UTF-8"));
+    }
+
+    private static void createRoutedTopic(Admin topics, String name, int partitions) throws Exception {
+        topics.createTopics(List.of(new NewTopic(name, partitions, (short) 1)))
+                .all()
+                .get();
+        admin.call(
+                MqttMethods.SET_ROUTE,
+                SetMqttRouteRequest.newBuilder()
+                        .setRoute(MqttRoute.newBuilder().setFilter(name + "/#").setTopic(name))
+                        .build());
     }
 
     private static String metrics() throws Exception {

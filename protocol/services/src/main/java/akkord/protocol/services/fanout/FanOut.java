@@ -131,6 +131,22 @@ public final class FanOut implements AutoCloseable {
         });
     }
 
+    /** The log start offsets of the partitions in which the position is behind, as far as their leaders respond. */
+    public CompletionStage<Map<TopicIdPartition, Long>> logStarts(Map<TopicIdPartition, Long> position) {
+        Map<TopicPartition, TopicIdPartition> behind = new HashMap<>();
+        heads().forEach((partition, head) -> {
+            String topic = context.metadata().image().topicNames().get(partition.topic());
+            if (topic != null && position.getOrDefault(partition, head) < head)
+                behind.put(new TopicPartition(topic, partition.partition()), partition);
+        });
+        if (behind.isEmpty()) return CompletableFuture.completedFuture(Map.of());
+        return context.topics().bounds(behind.keySet()).thenApply(all -> {
+            Map<TopicIdPartition, Long> starts = new HashMap<>();
+            all.forEach((partition, bounds) -> starts.put(behind.get(partition), bounds.start()));
+            return Map.copyOf(starts);
+        });
+    }
+
     /** Lets returning subscribers skip the parts of the log that cannot match. Call it before {@link #setTopics}. */
     public void useIndex(NameIndex index) {
         run(rules -> rules.useIndex(index));

@@ -36,6 +36,9 @@ public final class MessageLog {
     /** In a topic with more partitions, a message follows only the records of its MQTT topic's partition and of its client's. */
     private static final int FULLY_ORDERED_PARTITIONS_MAX = 4;
 
+    /** A retained message also follows the values that were written while its topic had any number of partitions up to this one. */
+    private static final int FORMER_PARTITIONS_MAX = 12;
+
     private final Writers writers;
     private final OwnWrites sequenced;
     private final MetadataCache metadata;
@@ -199,16 +202,35 @@ public final class MessageLog {
             });
     }
 
-    /** Orders the message after the known records of its topic's other partitions, which may have older values of its MQTT topic. */
+    /** Orders the message after the known records of the other partitions that may have older values of its MQTT topic. */
     private List<Predecessor> withKnown(List<Predecessor> own, Message message, TopicPartition partition) {
-        TopicImage topic = metadata.image().topics().get(partition.topic());
-        if (topic == null || topic.partitions().size() == 1 || !ordersPartitions || !state.isSpread()) return own;
+        if (!ordersPartitions || !state.isSpread()) return own;
+        List<Predecessor> all = own;
+        for (String name :
+                message.retain() ? state.routes().possibleTopicsOf(message.topic()) : List.of(partition.topic())) {
+            TopicImage topic = metadata.image().topics().get(name);
+            boolean isOwn = name.equals(partition.topic());
+            if (topic == null || (isOwn && topic.partitions().size() == 1)) continue;
+            all = known.with(
+                    all,
+                    topic.id(),
+                    partitionsOfOlderValues(message, topic)
+                            .filter(number -> !isOwn || number != partition.partition()));
+        }
+        return all;
+    }
+
+    private static IntStream partitionsOfOlderValues(Message message, TopicImage topic) {
+        int count = topic.partitions().size();
         // A routing rule may have put the older retained value into any partition.
-        IntStream partitions = topic.partitions().size() <= FULLY_ORDERED_PARTITIONS_MAX
-                        || (message.retain() && RoutingSettings.areSet(topic.config()))
-                ? IntStream.range(0, topic.partitions().size())
-                : IntStream.of(hashed(message.topic(), topic), hashed(message.publisher(), topic));
-        return known.with(own, topic.id(), partitions.filter(number -> number != partition.partition()));
+        if (count <= FULLY_ORDERED_PARTITIONS_MAX || (message.retain() && RoutingSettings.areSet(topic.config())))
+            return IntStream.range(0, count);
+        IntStream current = IntStream.of(hashed(message.topic(), topic), hashed(message.publisher(), topic));
+        if (!message.retain()) return current;
+        byte[] key = message.topic().getBytes(StandardCharsets.UTF_8);
+        IntStream former = IntStream.rangeClosed(1, Math.min(count, FORMER_PARTITIONS_MAX))
+                .map(formerCount -> PartitionHash.partition(key, formerCount));
+        return IntStream.concat(current, former).distinct();
     }
 
     private Consumer<Outcome> noting(Message message, TopicPartition partition, Consumer<Outcome> done) {

@@ -35,6 +35,7 @@ final class ClientSubscribing implements Subscribing {
     /** By shared filter, the next in turn first. */
     private Map<String, ShareMember> members = Map.of();
 
+    private Map<TopicIdPartition, Long> logStarts = Map.of();
     private boolean isClosed;
 
     ClientSubscribing(Broker broker, ClientAccess access, ConnectionLoop loop, int prefetch) {
@@ -69,7 +70,19 @@ final class ClientSubscribing implements Subscribing {
 
     @Override
     public void syncRetained(Runnable done) {
-        retrying(() -> broker.retained().sync().thenRun(() -> loop.execute(done)));
+        retrying(() -> broker.fanOut()
+                .logStarts(position())
+                .thenAcceptBoth(
+                        broker.retained().sync(),
+                        (starts, synced) -> loop.execute(() -> {
+                            logStarts = starts;
+                            done.run();
+                        })));
+    }
+
+    @Override
+    public boolean isDeleted(Origin origin) {
+        return origin.isBelow(logStarts);
     }
 
     @Override

@@ -41,6 +41,9 @@ public interface Subscribing {
     /** Waits until searches find all retained messages that are committed now. */
     void syncRetained(Runnable done);
 
+    /** Whether an unread record was below the start of its log at the last {@link #syncRetained}. */
+    boolean isDeleted(Origin origin);
+
     /** The offset up to which this node has read the retained messages. */
     long retainedEnd();
 

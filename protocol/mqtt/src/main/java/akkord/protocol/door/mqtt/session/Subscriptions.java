@@ -286,7 +286,8 @@ final class Subscriptions {
     private boolean isUnread(Origin origin, Subscription subscription) {
         return searchPosition.containsKey(origin.partition())
                 && !origin.isBelow(searchPosition)
-                && !origin.isBelow(subscription.start);
+                && !origin.isBelow(subscription.start)
+                && !source.isDeleted(origin);
     }
 
     private @Nullable WithMessage nextLogged() {

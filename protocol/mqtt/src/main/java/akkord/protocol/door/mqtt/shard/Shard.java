@@ -79,9 +79,10 @@ public final class Shard {
         retained = new RetainedTable(messages, context.retainedLimit()::keeps);
     }
 
-    /** Names a record of a routed topic by its shard; null unless it has the retain flag. */
+    /** Names a record of a routed topic by its shard; null unless it has the retain flag and its key is an MQTT topic. */
     public static @Nullable String nameOf(String topic, LogRecord record) {
-        return MessageRecords.isRetained(record) ? Integer.toString(Shards.of(record.keyText())) : null;
+        String name = MessageRecords.isRetained(record) ? MessageRecords.topic("", record.keyOrEmpty()) : "";
+        return name.isEmpty() ? null : Integer.toString(Shards.of(name));
     }
 
     public int number() {

@@ -58,6 +58,15 @@ public final class Routes {
         return defaultTopic;
     }
 
+    /** The topics that may hold messages of the MQTT topic, by its present route or an earlier one. */
+    public List<String> possibleTopicsOf(String mqttTopic) {
+        List<String> topics = new ArrayList<>(List.of(defaultTopic));
+        for (MqttStoredRoute route : stored)
+            if (!topics.contains(route.getTopic()) && TopicFilters.covers(route.getFilter(), mqttTopic))
+                topics.add(route.getTopic());
+        return topics;
+    }
+
     /** The topics to which a message that matches the filter may be routed. */
     public List<String> topicsOf(String filter) {
         List<String> topics = new ArrayList<>();

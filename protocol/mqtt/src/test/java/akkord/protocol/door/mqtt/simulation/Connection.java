@@ -409,6 +409,11 @@ final class Connection implements ClientLink, StateLog, Publishing {
         }
 
         @Override
+        public boolean isDeleted(Origin origin) {
+            return false;
+        }
+
+        @Override
         public void read(TopicIdPartition partition, long offset, Consumer<@Nullable Message> done) {
             LogRecord record = node.log(partition).get((int) offset);
             run(() -> done.accept(MessageRecords.message(record.keyText(), record.valueOrEmpty(), record.headers())));
