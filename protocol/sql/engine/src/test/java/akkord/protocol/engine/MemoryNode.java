@@ -58,6 +58,7 @@ final class MemoryNode {
 
     private final Map<String, List<FetchedRecord>> logs = new HashMap<>();
     private final Map<String, TopicState.Builder> states = new HashMap<>();
+    private final Map<String, Long> starts = new HashMap<>();
     /** The Avro schema with the id 1; empty if the user may not read it. */
     String schema = "";
     /** The notices of the last statement. */
@@ -76,6 +77,12 @@ final class MemoryNode {
     List<FetchedRecord> log(String topic) {
         topic(topic);
         return logs.computeIfAbsent(topic, added -> new ArrayList<>());
+    }
+
+    /** Moves the log's start, as retention does. */
+    void deleteBelow(String topic, long offset) {
+        starts.put(topic, offset);
+        log(topic).removeIf(record -> record.getOffset() < offset);
     }
 
     /** Appends JSON with single quotes. {@code k=} before it gives a key, and alone a tombstone. Timestamps count seconds from 1. */
@@ -195,7 +202,7 @@ final class MemoryNode {
     private CallResult.Builder describe(String name) {
         if (!states.containsKey(name))
             return CallResult.newBuilder().setFailure(Failure.newBuilder().setCode(Status.Code.NOT_FOUND.value()));
-        return result(topic(name).clone().addPartitions(OffsetSpan.newBuilder().setBelow(end(name))));
+        return result(topic(name).clone().addPartitions(OffsetSpan.newBuilder().setFrom(starts.getOrDefault(name, 0L)).setBelow(end(name))));
     }
 
     private QueryResponse.Builder query(QueryRequest request) {

@@ -54,6 +54,70 @@ class NamedQueriesTest {
     }
 
     @Test
+    void tableRowsAreRewrittenWhenAColumnIsRenamed() {
+        node.write("t", "{'g':'a','n':1}");
+        NamedQuery query = new NamedQuery(node, "SELECT g, sum(n) FROM t GROUP BY g");
+        query.run();
+
+        query.statement.getRequestBuilder().setStatement("SELECT g, sum(n) AS total FROM t GROUP BY g");
+        query.run();
+
+        assertThat(node.read("out")).containsExactly("a={'g':'a','sum':1}", "a={'g':'a','total':1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT count(*) AS v, 1 / sum(n) AS ratio FROM t",
+                "SELECT 2 / count(*) AS v FROM t WHERE n > 0",
+                "SELECT 2 / count(*) AS v FROM latest.t WHERE n > 0",
+                "WITH s AS (SELECT * FROM latest.t) SELECT _key, 2 / n AS v FROM s"
+            })
+    void tableRowsThatFailAreLeftOutUntilTheyCanBeComputed(String select) {
+        node.write("t", "a={'n':0}");
+        NamedQuery query = new NamedQuery(node, select);
+
+        query.run();
+        assertThat(node.read("out")).isEmpty();
+        assertThat(node.notices).anyMatch(notice -> notice.contains("division by zero"));
+
+        query.run(writing("t", "a={'n':1}"));
+        assertThat(node.rows("SELECT v FROM out")).containsExactly("2");
+    }
+
+    @Test
+    void tableRowsAreGroupedByAFieldRatherThanAnAliasOfItsName() {
+        node.write("t", "{'id':1,'shop':7}", "{'id':2,'shop':7}");
+
+        new NamedQuery(node, "SELECT shop AS id, id AS item, count(*) FROM t GROUP BY shop, id").run();
+
+        assertThat(node.rows("SELECT id, item, count FROM out ORDER BY 2")).containsExactly("7|1|1", "7|2|1");
+    }
+
+    @Test
+    void tableRowsGoWhenRetentionDeletesTheirLatestRecords() {
+        node.write("t", "a={'n':1}", "b={'n':2}");
+
+        new NamedQuery(node, "SELECT sum(n) FROM latest.t").run(() -> node.deleteBelow("t", 1));
+
+        assertThat(node.read("out")).containsExactly("out={'sum':3}", "out={'sum':2}");
+    }
+
+    @Test
+    void recordsOfAnOpenWindowThatRetentionDeletedAreReportedAfterARestart() {
+        node.write("t", "{}", "{}", "{}");
+        NamedQuery query = new NamedQuery(
+                node, "SELECT count(*) FROM tumble(t, _timestamp, interval '1 day') GROUP BY window_end");
+        query.run();
+
+        node.deleteBelow("t", 2);
+        query.run();
+
+        assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(2);
+        assertThat(query.statement.getCheckpoint().getLastNotice()).contains("deleted");
+    }
+
+    @Test
     void aLookupInATableReadsOnlyTheLastRecordOfItsKey() {
         node.topic("sums").setKeyColumn("g");
         node.write("sums", "a={'g':'a','n':1}", "a={'g':'a','n':2}", "b={'g':'b','n':3}", "b=");

@@ -74,6 +74,8 @@ public final class DuckSession implements AutoCloseable {
 
     private final Set<String> macros;
     private final java.util.concurrent.atomic.AtomicLong rounded = new java.util.concurrent.atomic.AtomicLong();
+    /** One for all casts, so that an expression stays equal to its repetition in GROUP BY. */
+    private String roundingCounter = "";
 
     private DuckSession(Connection connection, ScanFunction scans, Set<String> macros, Runnable checkNotCancelled) {
         this.connection = connection;
@@ -123,9 +125,12 @@ public final class DuckSession implements AutoCloseable {
 
     /** Returns the literal by which the macro {@code pg_count_rounded} counts for {@link #takeNotices}. */
     public String roundingCounter() {
-        long handle = scans.register(rounded::incrementAndGet);
-        handles.add(handle);
-        return "'" + handle + "'";
+        if (roundingCounter.isEmpty()) {
+            long handle = scans.register(rounded::incrementAndGet);
+            handles.add(handle);
+            roundingCounter = "'" + handle + "'";
+        }
+        return roundingCounter;
     }
 
     /** About the expressions that were evaluated since the last call. */

@@ -104,6 +104,11 @@ final class Feed {
         return true;
     }
 
+    /** The first offset of each partition, as of the last {@link #refresh}. */
+    List<Long> starts() {
+        return ends.stream().map(OffsetSpan::getFrom).toList();
+    }
+
     /** As of the last {@link #refresh}. */
     List<Long> ends() {
         return ends.stream().map(OffsetSpan::getBelow).toList();

@@ -26,6 +26,7 @@ final class LatestTable {
     private final Feed feed;
     private final BatchTable batch;
     private Optional<String> probe = Optional.empty();
+    private List<Long> starts = List.of();
     private long unapplied;
     private long deleted;
     private long caughtUpMillis = System.currentTimeMillis();
@@ -100,7 +101,16 @@ final class LatestTable {
         }
         isLoaded = true;
         if (unapplied > 0) apply();
-        return hasChanged;
+        return dropDeletedRecords() || hasChanged;
+    }
+
+    /** Removes the rows whose records are now before the log's start, and returns whether there were any. */
+    private boolean dropDeletedRecords() {
+        if (feed.starts().equals(starts)) return false;
+        starts = feed.starts();
+        long rows = duck.execute("DELETE FROM " + name + " WHERE _offset < list_extract(" + starts + ", _partition + 1)");
+        deleted += rows;
+        return rows > 0;
     }
 
     private Problems add(List<PartitionRecords> records) {

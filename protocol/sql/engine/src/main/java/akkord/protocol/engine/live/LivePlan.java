@@ -193,7 +193,7 @@ final class LivePlan {
                         + time + " + " + rows.window().size() + ") AS window_end FROM " + batch + " WHERE " + time
                         + " IS NOT NULL");
         Optional<String> probe =
-                selects.probe(selects.aggregating(query, stream).orElse(select));
+                selects.probe(query, stream);
         stream.replace(duck, "SELECT * FROM " + rows.due());
         if (!rows.window().keys().isEmpty())
             probe = Optional.of("SELECT hash(" + String.join(", ", rows.window().keys()) + ") FROM " + batch + " AS "
@@ -219,7 +219,7 @@ final class LivePlan {
         if (isSource) {
             table.replace(duck, rows.selectBatch());
             Optional<String> probe =
-                    selects.probe(selects.aggregating(query, table).orElse(table.select()));
+                    selects.probe(query, table);
             table.replace(duck, rows.select());
             return probe;
         }
@@ -278,7 +278,8 @@ final class LivePlan {
                     .append(source.windows()
                             .map(windows -> windows.window().toString())
                             .orElse(""));
-        return Hashing.sha256().hashString(shape, UTF_8).toString();
+        // The counter is another one in each run.
+        return Hashing.sha256().hashString(shape.toString().replace(", " + duck.roundingCounter() + ")", ")"), UTF_8).toString();
     }
 
     List<TopicColumns> topicColumns() {

@@ -28,7 +28,7 @@ final class ResultTable {
 
     private final String ofSomeGroups;
 
-    /** Its columns are c0, c1 and so on. @param grouping the innermost SELECTs that aggregate; their WHERE is changed */
+    /** Its columns are c0, c1 and so on. @param grouping the innermost SELECTs that aggregate; their WHERE and HAVING are changed */
     ResultTable(Selects selects, Planner planner, ObjectNode query, List<ObjectNode> grouping) {
         duck = selects.duck();
         this.planner = planner;
@@ -40,12 +40,14 @@ final class ResultTable {
         duck.execute("CREATE OR REPLACE TEMP TABLE " + NAME + " AS FROM (" + sql + ")" + into + " LIMIT 0");
         StringJoiner all = new StringJoiner(" UNION ALL ");
         for (ObjectNode select : grouping) {
-            String hash = "hash(" + selects.list(selects.groupKeys(select)) + ")";
-            all.add("SELECT " + hash + " AS __hash" + selects.rowsOf(select));
-            String where =
-                    select.hasNonNull("where_clause") ? duck.printExpression(select.path("where_clause")) : "true";
-            select.set(
-                    "where_clause", duck.parseExpression(where + " AND " + hash + " IN (SELECT __hash FROM __groups)"));
+            List<ObjectNode> keys = selects.groupKeys(select);
+            String hash = "hash(" + selects.list(keys) + ")";
+            // Without GROUP BY there is one group even if there is no row, so only HAVING can leave it out.
+            all.add("SELECT " + hash + " AS __hash" + (keys.isEmpty() ? "" : selects.rowsOf(select)));
+            for (String clause : keys.isEmpty() ? List.of("where_clause", "having") : List.of("where_clause")) {
+                String condition = select.hasNonNull(clause) ? duck.printExpression(select.path(clause)) : "true";
+                select.set(clause, duck.parseExpression(condition + " AND " + hash + " IN (SELECT __hash FROM __groups)"));
+            }
         }
         hashes = grouping.isEmpty() ? Optional.empty() : selects.ifValid("SELECT DISTINCT __hash FROM (" + all + ")");
         ofSomeGroups = duck.print(query);

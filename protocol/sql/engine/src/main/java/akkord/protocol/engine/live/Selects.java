@@ -52,7 +52,7 @@ record Selects(DuckSession duck, Aggregates aggregates) {
         return above(query, table).stream().filter(this::isAggregated).findFirst();
     }
 
-    /** The expressions of GROUP BY, with those of the result's columns in place of positions and aliases. */
+    /** The expressions of GROUP BY, with those of the result's columns in place of positions and aliases. A column of FROM hides an alias. */
     List<ObjectNode> groupKeys(JsonNode select) {
         List<ObjectNode> keys = new ArrayList<>();
         for (JsonNode item : select.path("select_list"))
@@ -64,7 +64,8 @@ record Selects(DuckSession duck, Aggregates aggregates) {
             for (JsonNode item : select.path("select_list"))
                 if (Trees.columnPath(key).size() == 1
                         && item.path("alias").asText().equalsIgnoreCase(Trees.columnName(key))
-                        && !Trees.any(item, part -> isSame(part, key))) meant = item;
+                        && !Trees.any(item, part -> isSame(part, key))
+                        && ifValid("SELECT " + duck.printExpression(key) + rowsOf(select)).isEmpty()) meant = item;
             keys.add(meant.deepCopy());
         }
         return keys;
@@ -93,8 +94,20 @@ record Selects(DuckSession duck, Aggregates aggregates) {
         return duck.print(rows).substring("SELECT 1".length());
     }
 
-    /** A query that evaluates what the SELECT computes from single records. Empty if that cannot be separated. */
-    Optional<String> probe(ObjectNode select) {
+    /** A query that evaluates what the SELECTs above the table compute from its single records. Empty if that cannot be separated. */
+    Optional<String> probe(JsonNode query, TableReference table) {
+        Optional<ObjectNode> aggregating = aggregating(query, table);
+        if (aggregating.isPresent()) return probe(aggregating.get());
+        List<String> probes = new ArrayList<>();
+        for (ObjectNode select : above(query, table)) {
+            probe(select).ifPresent(sql -> probes.add("SELECT hash(__values) FROM (" + sql + ") __values"));
+            // Further out, a row depends on the other records.
+            if (!select.path("modifiers").isEmpty() || Trees.any(select, node -> Trees.is(node, "WINDOW"))) break;
+        }
+        return probes.isEmpty() ? Optional.empty() : ifValid(String.join(" UNION ALL ", probes));
+    }
+
+    private Optional<String> probe(ObjectNode select) {
         List<JsonNode> parts = new ArrayList<>(groupKeys(select));
         for (JsonNode call : aggregates.in(select)) {
             call.path("children").forEach(parts::add);

@@ -39,9 +39,9 @@ final class Totals {
         columns = duck.describe("SELECT * EXCLUDE (__id, __unsaved) FROM " + TABLE);
     }
 
-    /** Equal for two queries that can share their totals. */
+    /** Equal for two queries that can share their totals. Numbers may widen. */
     String shape() {
-        return partials.ofGroups("FROM t");
+        return partials.ofGroups("FROM t") + columns.stream().map(column -> column.type().replaceAll("BIGINT|HUGEINT|DOUBLE|DECIMAL\\(.*?\\)", "NUMBER")).toList();
     }
 
     /** @param saved a query for the latest records of the totals' topic */
