@@ -61,6 +61,7 @@ public final class TreeDialect {
                             part -> Trees.is(part, "STAR")
                                     && (part == item || part.path("columns").asBoolean())))
                 name((ObjectNode) item, UNNAMED);
+        Trees.all(query, node -> Trees.is(node, "FUNCTION") && node.hasNonNull("filter")).forEach(this::filterArgument);
         for (JsonNode call : Trees.all(query, node -> Set.of("round", "trunc").contains(Trees.functionName(node))))
             rounded.add(call.at("/children/0"));
         Trees.all(query, node -> Trees.isTable(node) && node.has("function")).forEach(this::jsonTable);
@@ -86,6 +87,20 @@ public final class TreeDialect {
             subquery.withArray("/subquery/node/select_list").removeAll().add(call.put("alias", alias));
             table.removeAll().setAll(subquery);
         }
+    }
+
+    /** DuckDB computes an aggregate's argument also for the rows that FILTER leaves out, and so fails {@code sum(a / b) FILTER (WHERE b > 0)}. */
+    private void filterArgument(ObjectNode aggregate) {
+        if (!(aggregate.at("/children/0") instanceof ObjectNode argument)
+                || Trees.is(argument, "COLUMN_REF")
+                || !Trees.any(argument, part -> Trees.is(part, "COLUMN_REF"))
+                || !aggregate.at("/order_bys/orders").isEmpty()
+                || Trees.any(aggregate, part -> Trees.is(part, "STAR") || Trees.functionName(part).matches("random|.*uuid.*"))) return;
+        ObjectNode guarded = duck.parseExpression("CASE WHEN true THEN 1 END");
+        ObjectNode check = (ObjectNode) guarded.at("/case_checks/0");
+        check.set("when_expr", aggregate.get("filter").deepCopy());
+        check.set("then_expr", argument);
+        aggregate.withArrayProperty("children").set(0, guarded);
     }
 
     /** In PostgreSQL the alias of a function with one column stands for that column. */
@@ -363,11 +378,12 @@ public final class TreeDialect {
         wrap(duck, expression, function);
     }
 
-    /** Makes the expression the argument of a call. */
+    /** Makes the expression the argument of a call. Its parts are not copied, since the planner knows tables by their identity. */
     public static void wrap(DuckSession duck, ObjectNode expression, String function) {
         ObjectNode call = duck.parseExpression(function + "(1)");
-        call.putArray("children").add(expression.deepCopy().put("alias", ""));
-        Trees.replace(expression, call);
+        call.putArray("children").addObject().<ObjectNode>setAll(expression).put("alias", "");
+        call.put("alias", expression.path("alias").asText());
+        expression.removeAll().setAll(call);
     }
 
     private void constant(ObjectNode expression, String text) {

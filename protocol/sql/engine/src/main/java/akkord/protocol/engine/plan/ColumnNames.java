@@ -196,6 +196,10 @@ final class ColumnNames {
         List<JsonNode> operands = new ArrayList<>(List.of(node.path("else_expr")));
         node.path("case_checks").forEach(check -> operands.add(check.path("then_expr")));
         if (node.path("subquery_type").asText().equals("SCALAR")) operands.add(node.at("/subquery/node"));
+        if (Set.of("mode", "quantile_disc", "percentile_disc").contains(Trees.functionName(node)))
+            operands.add(node.at("/order_bys/orders/0/expression"));
+        if (Trees.type(node).equals("ARRAY_EXTRACT") && Trees.functionName(node.at("/children/0")).equals("array_agg"))
+            operands.add(node.at("/children/0/children/0"));
         if (ARITHMETIC.contains(
                         Trees.functionName(node).replaceFirst("^" + TreeDialect.REPLACEMENT + "(.*)_\\d$", "$1"))
                 || Trees.type(node).equals("OPERATOR_COALESCE"))
