@@ -356,7 +356,8 @@ class LiveQueriesTest {
         Rows.run(sql, "CREATE OR REPLACE TABLE bids (n numeric(12,2))");
         Rows.run(sql, alter);
         try (Admin admin = node.client.admin()) {
-            admin.deleteTopic(Rows.of(sql, "SELECT relname FROM pg_class WHERE relname LIKE 'top_bid-totals-%'").get(0));
+            admin.deleteTopic(Rows.of(sql, "SELECT relname FROM pg_class WHERE relname LIKE 'top_bid-totals-%'")
+                    .get(0));
         }
         assertThat(Rows.error(sql, alter).getMessage()).contains("was deleted");
         Rows.run(sql, "DROP LIVE QUERY top_bid");

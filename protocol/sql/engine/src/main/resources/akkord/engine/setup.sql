@@ -22,9 +22,10 @@ CREATE MACRO pg_text(value) AS CASE WHEN typeof(value) IN ('DOUBLE', 'FLOAT')
     WHEN typeof(value) LIKE '%]' THEN akkord_array_text(CAST(to_json(TRY_CAST(value AS VARCHAR[])) AS VARCHAR), '')
     WHEN typeof(value) = 'INTERVAL' THEN replace(CAST(value AS VARCHAR), 'month', 'mon') ELSE CAST(value AS VARCHAR) END;
 CREATE MACRO pg_json_number_text(value) AS regexp_replace(CAST(value AS VARCHAR), '\.0*$|(\.\d*[1-9])0+$', '\1');
-CREATE MACRO pg_count_rounded(value, counter) AS
+-- The CASE is inside the call, since DuckDB may evaluate a branch for a constant column while it plans.
+CREATE MACRO pg_count_rounded(value, counter) AS coalesce(akkord_rounded(
     CASE WHEN regexp_matches(CAST(value AS VARCHAR), '\.\d{12}0*[1-9]|[eE]-(1[3-9]|[2-9]\d|\d{3})')
-    THEN akkord_rounded(CAST(value AS VARCHAR), counter) ELSE CAST(value AS VARCHAR) END;
+    THEN CAST(value AS VARCHAR) END, counter), CAST(value AS VARCHAR));
 CREATE MACRO pg_json_step(step) AS CASE WHEN typeof(step) LIKE '%INT%' THEN '#' ELSE '.' END || CAST(step AS VARCHAR);
 CREATE MACRO pg_json_member(document, step) AS CAST(akkord_json_member(CAST(CAST(document AS JSON) AS VARCHAR), pg_json_step(step)) AS JSON);
 CREATE MACRO pg_json_member_text(document, step) AS akkord_json_text(CAST(CAST(document AS JSON) AS VARCHAR), pg_json_step(step));

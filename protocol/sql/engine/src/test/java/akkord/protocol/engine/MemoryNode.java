@@ -202,7 +202,11 @@ final class MemoryNode {
     private CallResult.Builder describe(String name) {
         if (!states.containsKey(name))
             return CallResult.newBuilder().setFailure(Failure.newBuilder().setCode(Status.Code.NOT_FOUND.value()));
-        return result(topic(name).clone().addPartitions(OffsetSpan.newBuilder().setFrom(starts.getOrDefault(name, 0L)).setBelow(end(name))));
+        return result(topic(name)
+                .clone()
+                .addPartitions(OffsetSpan.newBuilder()
+                        .setFrom(starts.getOrDefault(name, 0L))
+                        .setBelow(end(name))));
     }
 
     private QueryResponse.Builder query(QueryRequest request) {

@@ -118,6 +118,19 @@ class NamedQueriesTest {
     }
 
     @Test
+    void aCastToNumericGetsANoticeOnlyIfItRounds() {
+        node.write("t", "{'g':'a','n':1}", "{'g':'b','n':1}");
+        NamedQuery query = new NamedQuery(node, "SELECT g, sum(n::numeric) FROM t GROUP BY g");
+
+        query.run(writing("t", "a="));
+        assertThat(node.notices).isEmpty();
+
+        node.write("t", "{'n':0.1234567890123}");
+        query.run();
+        assertThat(query.statement.getCheckpoint().getLastNotice()).contains("rounded");
+    }
+
+    @Test
     void aLookupInATableReadsOnlyTheLastRecordOfItsKey() {
         node.topic("sums").setKeyColumn("g");
         node.write("sums", "a={'g':'a','n':1}", "a={'g':'a','n':2}", "b={'g':'b','n':3}", "b=");

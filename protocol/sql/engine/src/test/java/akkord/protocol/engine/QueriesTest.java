@@ -21,18 +21,22 @@ class QueriesTest {
     @Test
     void aJsonNumberFromASubqueryOrAnOrderedAggregateIsDividedWithItsFraction() {
         assertThat(node.rows("SELECT (SELECT min(n) FROM orders) / 2")).containsExactly("2.5");
-        assertThat(node.rows("SELECT (array_agg(n ORDER BY n))[1] / 2, percentile_disc(0.5) WITHIN GROUP (ORDER BY n) / 2, mode() WITHIN GROUP (ORDER BY n) / 2 FROM orders WHERE n = 5"))
+        assertThat(
+                        node.rows(
+                                "SELECT (array_agg(n ORDER BY n))[1] / 2, percentile_disc(0.5) WITHIN GROUP (ORDER BY n) / 2, mode() WITHIN GROUP (ORDER BY n) / 2 FROM orders WHERE n = 5"))
                 .containsExactly("2.5|2.5|2.5");
     }
 
     @Test
     void anAggregateComputesItsArgumentOnlyForTheRowsOfItsFilter() {
-        assertThat(node.rows("SELECT sum(6 / (n - 5)) FILTER (WHERE n > 5), count(*) FROM orders")).containsExactly("2|2");
+        assertThat(node.rows("SELECT sum(6 / (n - 5)) FILTER (WHERE n > 5), count(*) FROM orders"))
+                .containsExactly("2|2");
     }
 
     @Test
     void aCastToNumericCanBeRepeatedInGroupBy() {
-        assertThat(node.rows("SELECT n::numeric FROM orders GROUP BY n::numeric ORDER BY 1")).containsExactly("5", "8");
+        assertThat(node.rows("SELECT n::numeric FROM orders GROUP BY n::numeric ORDER BY 1"))
+                .containsExactly("5", "8");
     }
 
     @Test

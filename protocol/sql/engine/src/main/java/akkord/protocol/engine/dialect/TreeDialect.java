@@ -61,7 +61,8 @@ public final class TreeDialect {
                             part -> Trees.is(part, "STAR")
                                     && (part == item || part.path("columns").asBoolean())))
                 name((ObjectNode) item, UNNAMED);
-        Trees.all(query, node -> Trees.is(node, "FUNCTION") && node.hasNonNull("filter")).forEach(this::filterArgument);
+        Trees.all(query, node -> Trees.is(node, "FUNCTION") && node.hasNonNull("filter"))
+                .forEach(this::filterArgument);
         for (JsonNode call : Trees.all(query, node -> Set.of("round", "trunc").contains(Trees.functionName(node))))
             rounded.add(call.at("/children/0"));
         Trees.all(query, node -> Trees.isTable(node) && node.has("function")).forEach(this::jsonTable);
@@ -95,7 +96,10 @@ public final class TreeDialect {
                 || Trees.is(argument, "COLUMN_REF")
                 || !Trees.any(argument, part -> Trees.is(part, "COLUMN_REF"))
                 || !aggregate.at("/order_bys/orders").isEmpty()
-                || Trees.any(aggregate, part -> Trees.is(part, "STAR") || Trees.functionName(part).matches("random|.*uuid.*"))) return;
+                || Trees.any(
+                        aggregate,
+                        part -> Trees.is(part, "STAR")
+                                || Trees.functionName(part).matches("random|.*uuid.*"))) return;
         ObjectNode guarded = duck.parseExpression("CASE WHEN true THEN 1 END");
         ObjectNode check = (ObjectNode) guarded.at("/case_checks/0");
         check.set("when_expr", aggregate.get("filter").deepCopy());

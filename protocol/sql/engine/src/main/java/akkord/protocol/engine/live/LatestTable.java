@@ -108,7 +108,8 @@ final class LatestTable {
     private boolean dropDeletedRecords() {
         if (feed.starts().equals(starts)) return false;
         starts = feed.starts();
-        long rows = duck.execute("DELETE FROM " + name + " WHERE _offset < list_extract(" + starts + ", _partition + 1)");
+        long rows =
+                duck.execute("DELETE FROM " + name + " WHERE _offset < list_extract(" + starts + ", _partition + 1)");
         deleted += rows;
         return rows > 0;
     }

@@ -184,9 +184,10 @@ final class LiveOutput {
                 : keys.size() == 1
                         ? "coalesce(" + keys.get(0) + ", '\\N')"
                         : "CAST(to_json([" + String.join(", ", keys) + "]) AS VARCHAR)";
-        String names = Lexer.quoteString(columns.stream().map(SqlColumn::getName).collect(Collectors.joining(",")));
-        duck.execute("CREATE OR REPLACE TEMP TABLE __now AS SELECT *, " + keyText
-                + " AS __key, left(md5(" + names + " || CAST(r AS VARCHAR)), 16) AS __digest FROM " + ResultTable.NAME + " r");
+        String names =
+                Lexer.quoteString(columns.stream().map(SqlColumn::getName).collect(Collectors.joining(",")));
+        duck.execute("CREATE OR REPLACE TEMP TABLE __now AS SELECT *, " + keyText + " AS __key, left(md5(" + names
+                + " || CAST(r AS VARCHAR)), 16) AS __digest FROM " + ResultTable.NAME + " r");
         String keyNames = plan.tableKey.orElseThrow().stream().map(i -> "c" + i).collect(Collectors.joining(", "));
         String before = "FROM __written"
                 + groups.map(query ->

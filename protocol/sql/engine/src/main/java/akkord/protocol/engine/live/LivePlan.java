@@ -192,8 +192,7 @@ final class LivePlan {
                 "SELECT * EXCLUDE (" + time + "), make_timestamptz(" + time + ") AS window_start, make_timestamptz("
                         + time + " + " + rows.window().size() + ") AS window_end FROM " + batch + " WHERE " + time
                         + " IS NOT NULL");
-        Optional<String> probe =
-                selects.probe(query, stream);
+        Optional<String> probe = selects.probe(query, stream);
         stream.replace(duck, "SELECT * FROM " + rows.due());
         if (!rows.window().keys().isEmpty())
             probe = Optional.of("SELECT hash(" + String.join(", ", rows.window().keys()) + ") FROM " + batch + " AS "
@@ -218,8 +217,7 @@ final class LivePlan {
     private Optional<String> probe(TableReference table, LatestTable rows, boolean isSource) {
         if (isSource) {
             table.replace(duck, rows.selectBatch());
-            Optional<String> probe =
-                    selects.probe(query, table);
+            Optional<String> probe = selects.probe(query, table);
             table.replace(duck, rows.select());
             return probe;
         }
@@ -279,7 +277,9 @@ final class LivePlan {
                             .map(windows -> windows.window().toString())
                             .orElse(""));
         // The counter is another one in each run.
-        return Hashing.sha256().hashString(shape.toString().replace(", " + duck.roundingCounter() + ")", ")"), UTF_8).toString();
+        return Hashing.sha256()
+                .hashString(shape.toString().replace(", " + duck.roundingCounter() + ")", ")"), UTF_8)
+                .toString();
     }
 
     List<TopicColumns> topicColumns() {

@@ -46,7 +46,8 @@ final class ResultTable {
             all.add("SELECT " + hash + " AS __hash" + (keys.isEmpty() ? "" : selects.rowsOf(select)));
             for (String clause : keys.isEmpty() ? List.of("where_clause", "having") : List.of("where_clause")) {
                 String condition = select.hasNonNull(clause) ? duck.printExpression(select.path(clause)) : "true";
-                select.set(clause, duck.parseExpression(condition + " AND " + hash + " IN (SELECT __hash FROM __groups)"));
+                select.set(
+                        clause, duck.parseExpression(condition + " AND " + hash + " IN (SELECT __hash FROM __groups)"));
             }
         }
         hashes = grouping.isEmpty() ? Optional.empty() : selects.ifValid("SELECT DISTINCT __hash FROM (" + all + ")");

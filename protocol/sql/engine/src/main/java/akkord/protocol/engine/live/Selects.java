@@ -65,7 +65,8 @@ record Selects(DuckSession duck, Aggregates aggregates) {
                 if (Trees.columnPath(key).size() == 1
                         && item.path("alias").asText().equalsIgnoreCase(Trees.columnName(key))
                         && !Trees.any(item, part -> isSame(part, key))
-                        && ifValid("SELECT " + duck.printExpression(key) + rowsOf(select)).isEmpty()) meant = item;
+                        && ifValid("SELECT " + duck.printExpression(key) + rowsOf(select))
+                                .isEmpty()) meant = item;
             keys.add(meant.deepCopy());
         }
         return keys;

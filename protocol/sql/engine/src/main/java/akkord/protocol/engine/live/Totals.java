@@ -41,7 +41,10 @@ final class Totals {
 
     /** Equal for two queries that can share their totals. Numbers may widen. */
     String shape() {
-        return partials.ofGroups("FROM t") + columns.stream().map(column -> column.type().replaceAll("BIGINT|HUGEINT|DOUBLE|DECIMAL\\(.*?\\)", "NUMBER")).toList();
+        return partials.ofGroups("FROM t")
+                + columns.stream()
+                        .map(column -> column.type().replaceAll("BIGINT|HUGEINT|DOUBLE|DECIMAL\\(.*?\\)", "NUMBER"))
+                        .toList();
     }
 
     /** @param saved a query for the latest records of the totals' topic */

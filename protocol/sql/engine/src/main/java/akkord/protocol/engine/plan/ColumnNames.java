@@ -198,7 +198,8 @@ final class ColumnNames {
         if (node.path("subquery_type").asText().equals("SCALAR")) operands.add(node.at("/subquery/node"));
         if (Set.of("mode", "quantile_disc", "percentile_disc").contains(Trees.functionName(node)))
             operands.add(node.at("/order_bys/orders/0/expression"));
-        if (Trees.type(node).equals("ARRAY_EXTRACT") && Trees.functionName(node.at("/children/0")).equals("array_agg"))
+        if (Trees.type(node).equals("ARRAY_EXTRACT")
+                && Trees.functionName(node.at("/children/0")).equals("array_agg"))
             operands.add(node.at("/children/0/children/0"));
         if (ARITHMETIC.contains(
                         Trees.functionName(node).replaceFirst("^" + TreeDialect.REPLACEMENT + "(.*)_\\d$", "$1"))

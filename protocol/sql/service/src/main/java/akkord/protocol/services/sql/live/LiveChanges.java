@@ -114,10 +114,13 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                                 "the query cannot go on from its position, since its topics, windows or totals have changed")
                         .withHint("Say where it begins: WITH (start = 'earliest'), 'now', or a time.");
-            if (!before.getStateTopic().isEmpty() && context.metadata().image().topic(before.getStateTopic()).isEmpty())
-                throw new SqlFailure(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "the query cannot go on from its position, since the topic \"" + before.getStateTopic() + "\" with its totals was deleted")
-                    .withHint("Compute them again: WITH (start = 'earliest').");
+            if (!before.getStateTopic().isEmpty()
+                    && context.metadata().image().topic(before.getStateTopic()).isEmpty())
+                throw new SqlFailure(
+                                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "the query cannot go on from its position, since the topic \"" + before.getStateTopic()
+                                        + "\" with its totals was deleted")
+                        .withHint("Compute them again: WITH (start = 'earliest').");
             definition
                     .setVersion(before.getVersion() + 1)
                     .setStart(before.getStart().toBuilder()
