@@ -13,6 +13,7 @@ import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.SnapshotCompleted;
 import akka.persistence.typed.SnapshotFailed;
 import akkord.persistence.journal.ReplicatedJournal;
+import akkord.protocol.memory.NodeMemory;
 import com.typesafe.config.ConfigFactory;
 
 /**
@@ -30,6 +31,9 @@ public final class Retention {
     private final PersistenceId id;
     private final int eventsMax;
     private final long eventBytesMin;
+    /** The heap for the histories of all actors of this type, above which they take snapshots earlier. */
+    private final long typeBytesMax;
+
     private boolean underWay;
     private long endedAt;
 
@@ -39,6 +43,7 @@ public final class Retention {
         this.id = id;
         this.eventsMax = eventsMax;
         this.eventBytesMin = actor.getSystem().settings().config().getBytes("akkord.retention.event-bytes-min");
+        this.typeBytesMax = NodeMemory.state(actor.getSystem()).limits().guaranteedBytes();
     }
 
     /**
@@ -60,7 +65,9 @@ public final class Retention {
 
     /** Only the built-in journal reports these sizes. */
     private boolean outweighSnapshot() {
-        return ReplicatedJournal.get(actor.getSystem()).eventsOutweighSnapshot(id.id(), eventBytesMin);
+        ReplicatedJournal journal = ReplicatedJournal.get(actor.getSystem());
+        boolean isScarce = journal.heapBytes(id.entityTypeHint()) > typeBytesMax;
+        return journal.eventsOutweighSnapshot(id.id(), isScarce ? eventBytesMin / 4 : eventBytesMin);
     }
 
     /** Must be called with every signal of Akka Persistence. */

@@ -29,9 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 class RetentionTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final PersistenceId ID = PersistenceId.ofUniqueId("a");
+    private static final PersistenceId ID = PersistenceId.of("text", "a");
 
     private final Config config = ConfigFactory.parseString("""
+                    akkord.memory.state-size-max = 24 KiB
                     akka.actor.provider = local
                     akka.actor.allow-java-serialization = on
                     akka.actor.warn-about-java-serializer-usage = off
@@ -51,10 +52,7 @@ class RetentionTest {
 
     @Test
     void eventsThatTakeMoreThanTheSnapshotAreReplacedByAnother() throws Exception {
-        ReplicatedJournal journal = ReplicatedJournal.start(
-                        kit.system(), JournalSettings.of(folder, 1, Set.of(1), config))
-                .toCompletableFuture()
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        ReplicatedJournal journal = startJournal();
         ActorRef<Object> actor = kit.spawn(Behaviors.setup(Last::new));
         TestProbe<String> answers = kit.createTestProbe();
         String tenThousand = "x".repeat(10_000);
@@ -70,6 +68,28 @@ class RetentionTest {
         kit.stop(actor);
         kit.spawn(Behaviors.setup(Last::new)).tell(answers.ref());
         assertThat(answers.receiveMessage(PATIENCE)).isEqualTo(tenThousand + 49);
+    }
+
+    @Test
+    void snapshotsComeEarlierWhileTheActorsOfATypeTakeMuchHeap() throws Exception {
+        ReplicatedJournal journal = startJournal();
+        ActorRef<Object> actor = kit.spawn(Behaviors.setup(Last::new));
+        TestProbe<String> answers = kit.createTestProbe();
+        actor.tell("x".repeat(6_000));
+        actor.tell("small");
+        actor.tell("smaller");
+        actor.tell(answers.ref());
+        answers.receiveMessage(PATIENCE);
+        answers.awaitAssert(PATIENCE, () -> {
+            assertThat(journal.eventsOutweighSnapshot(ID.id(), 5_000)).isFalse();
+            return null;
+        });
+    }
+
+    private ReplicatedJournal startJournal() throws Exception {
+        return ReplicatedJournal.start(kit.system(), JournalSettings.of(folder, 1, Set.of(1), config))
+                .toCompletableFuture()
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Knows the last text that it was told. */
