@@ -6,6 +6,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.memory.StateAccount;
 import akkord.protocol.memory.StateBudget;
 import akkord.protocol.memory.core.StateKind;
+import akkord.protocol.queue.keeper.CommitId;
 import akkord.protocol.transaction.TransactionCommand;
 import akkord.protocol.transaction.TransactionPhase;
 import java.time.Duration;
@@ -26,17 +27,20 @@ final class TransactionMemory {
 
     private final StateAccount account;
     private final long actorBytes;
+    /** A client of AMQP or STOMP has no id that could be known already, so new ids for its commits may take half of the reserve. */
+    private final long reserveBytes;
 
     TransactionMemory(StateBudget budget, String transactionalId) {
         this.account = budget.open(StateKind.TRANSACTIONS, Long.MAX_VALUE);
         this.actorBytes = ACTOR_BYTES + (long) ID_COPIES * transactionalId.length();
+        this.reserveBytes = transactionalId.startsWith(CommitId.ID_PREFIX) ? budget.limits().guaranteedBytes() / 2 : 0;
     }
 
     /** Returns why there is no room for the command. The end of a transaction is never refused. */
     @Nullable
     Refusal admit(TransactionCommand command, TransactionState state) {
         if (command instanceof TransactionCommand.InitProducer && state.phase() == TransactionPhase.DEAD) {
-            if (account.roomBytes() < actorBytes) return account.refuse();
+            if (account.roomBytes() + reserveBytes < actorBytes) return account.refuse();
             account.set(actorBytes);
         }
         boolean adds =

@@ -45,7 +45,7 @@ public record TransactionState(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RequestNumber initRequest)
         implements TransactionPersisted {
 
-    static final TransactionState NOTHING = new TransactionState(
+    public static final TransactionState NOTHING = new TransactionState(
             TransactionPhase.DEAD,
             ProducerIdentity.NOBODY,
             null,

@@ -40,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Commits {
 
-    /** The transactional ids of this class begin so. */
-    private static final String ID_PREFIX = "akkord-queues-";
-
     private static final int IDLE_PRODUCERS_MAX = 256;
 
     /** The answers by which a coordinator says that a transaction cannot end in the requested way. */
@@ -130,7 +127,7 @@ final class Commits {
                 context.settings().callTimeout().toMillis(),
                 context.broker().get().integer("transaction.max.timeout.ms"));
         BeginTransactionRequest request = BeginTransactionRequest.newBuilder()
-                .setTransactionalId(ID_PREFIX + context.nodeId() + "-" + UUID.randomUUID())
+                .setTransactionalId(CommitId.ID_PREFIX + context.nodeId() + "-" + UUID.randomUUID())
                 .setTimeoutMs((int) timeoutMillis)
                 .build();
         return keepers.retrying(() -> context.transactions().begin(request))
