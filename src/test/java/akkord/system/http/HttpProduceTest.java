@@ -143,6 +143,9 @@ class HttpProduceTest {
             assertThat(binary.header("ce-id")).isEqualTo("%C3%A9%201");
             assertThat(binary.header("Content-Security-Policy")).contains("sandbox");
         }
+        as("binary").post("/topics/events", "{'records':[{'value':'AAEC'}]}").succeeded();
+        assertThat(http.get("/topics/events/partitions/0/events/4").header("Content-Type"))
+                .isEqualTo("application/octet-stream");
     }
 
     private Http as(String format) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -64,7 +65,7 @@ public final class BinaryMode {
         String type = event.attributes().getOrDefault(CloudEvent.DATA_TYPE, "").toString();
         try {
             return ContentTypes.parse(type.replaceAll("[^ -~]", ""));
-        } catch (IllegalArgumentException noType) {
+        } catch (IllegalArgumentException | NoSuchElementException noType) {
             return ContentTypes.APPLICATION_OCTET_STREAM;
         }
     }
