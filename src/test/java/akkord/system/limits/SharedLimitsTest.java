@@ -20,6 +20,7 @@ import akkord.system.http.Http;
 import akkord.system.monitor.Scrape;
 import akkord.system.mqtt.Bytes;
 import akkord.system.mqtt.MqttSocket;
+import akkord.system.stomp.StompClient;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.grpc.CallOptions;
@@ -158,6 +159,9 @@ class SharedLimitsTest {
     @Test
     @Order(1)
     void aSnappyBlockThatDeclaresAGibibyteIsRefusedOrReportedWithItsOffset() throws Exception {
+        StompClient subscriber =
+                StompClient.open(GoodClients.STOMP_PORT).connect().subscribe("/log/damaged");
+        careless.add(subscriber);
         try (KafkaSocket kafka = new KafkaSocket(node.kafkaServer())) {
             var responses = kafka.ask(
                     9,
@@ -176,6 +180,8 @@ class SharedLimitsTest {
         assertThat(node.run("consume", "damaged", "--from-beginning", "--max", "2")
                         .err())
                 .contains("offset 1");
+        node.run("next\n".getBytes(UTF_8), "produce", "damaged");
+        assertThat(subscriber.bodies(2)).endsWith("next");
     }
 
     @Test

@@ -33,7 +33,8 @@ final class TransactionMemory {
     TransactionMemory(StateBudget budget, String transactionalId) {
         this.account = budget.open(StateKind.TRANSACTIONS, Long.MAX_VALUE);
         this.actorBytes = ACTOR_BYTES + (long) ID_COPIES * transactionalId.length();
-        this.reserveBytes = transactionalId.startsWith(CommitId.ID_PREFIX) ? budget.limits().guaranteedBytes() / 2 : 0;
+        this.reserveBytes =
+                transactionalId.startsWith(CommitId.ID_PREFIX) ? budget.limits().guaranteedBytes() / 2 : 0;
     }
 
     /** Returns why there is no room for the command. The end of a transaction is never refused. */

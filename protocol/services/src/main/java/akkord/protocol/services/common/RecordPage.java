@@ -1,5 +1,6 @@
 package akkord.protocol.services.common;
 
+import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.DecodingPermit;
 import akkord.protocol.codec.LogRecord;
@@ -15,15 +16,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records that the node has read for itself. A leader sends uncompressed batches as they are stored, so they are decoded only here.
  * It decodes compressed ones itself, because that may have to wait for memory.
  *
- * @param nextOffset where to continue; it does not pass a record that a producer has written so that it cannot be read
+ * @param nextOffset where to continue
  * @param heapBytes of the records
  */
 public record RecordPage(List<LogRecord> records, long nextOffset, long heapBytes) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecordPage.class);
 
     /** A page is full at this heap, since the objects of small records take many times their size in a batch. */
     private static final long HEAP_BYTES_MAX = 1 << 20;
@@ -39,7 +44,12 @@ public record RecordPage(List<LogRecord> records, long nextOffset, long heapByte
      * @throws RefusedException if the first record cannot be read
      */
     public static RecordPage of(PartitionRecords read, long fromOffset) {
-        if (read.hasBatches()) return decode(read.getBatches().getBytes(), fromOffset, read.getNextOffset());
+        return of(read, fromOffset, false);
+    }
+
+    /** @param skipsUndecodable whether to skip the rest of a batch that has a valid checksum and cannot be decoded */
+    public static RecordPage of(PartitionRecords read, long fromOffset, boolean skipsUndecodable) {
+        if (read.hasBatches()) return decode(read, fromOffset, skipsUndecodable);
         List<LogRecord> records = RecordProtos.records(read);
         return new RecordPage(
                 records,
@@ -47,12 +57,16 @@ public record RecordPage(List<LogRecord> records, long nextOffset, long heapByte
                 records.stream().mapToLong(LogRecord::heapBytes).sum());
     }
 
-    private static RecordPage decode(ByteString batches, long from, long below) {
+    private static RecordPage decode(PartitionRecords read, long from, boolean skipsUndecodable) {
+        ByteString batches = read.getBatches().getBytes();
+        long below = read.getNextOffset();
         List<LogRecord> records = new ArrayList<>();
         long heapBytes = 0;
         long next = from;
+        BatchReader reader = null;
         try (DecodingPermit permit = DecodingPermit.open()) {
-            BatchReader reader = new BatchReader(BackingArray.of(batches), 0, BatchReader.Filter.NONE, permit);
+            reader = new BatchReader(
+                    BackingArray.of(batches), 0, (buffer, at) -> RecordBatch.lastOffset(buffer, at) < from, permit);
             for (boolean hasMore = true; hasMore && heapBytes < HEAP_BYTES_MAX; ) {
                 hasMore = reader.next();
                 if (!hasMore) next = below;
@@ -64,7 +78,15 @@ public record RecordPage(List<LogRecord> records, long nextOffset, long heapByte
                 }
             }
         } catch (IOException unreadable) {
-            if (records.isEmpty())
+            if (skipsUndecodable && reader != null && reader.isAsWritten()) {
+                next = Math.min(below, reader.nextOffset());
+                LOG.warn(
+                        "a reader of {}-{} skips the rest of the batch at offset {}: {}",
+                        read.getTopic(),
+                        read.getPartition(),
+                        reader.batchOffset(),
+                        unreadable.getMessage());
+            } else if (records.isEmpty())
                 throw new RefusedException(
                         ErrorCode.CORRUPT_MESSAGE,
                         "the record at offset " + next + " cannot be read: " + unreadable.getMessage());

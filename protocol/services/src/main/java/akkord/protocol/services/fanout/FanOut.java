@@ -8,6 +8,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.SkippedBatches;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.common.RecordPage;
@@ -211,7 +212,10 @@ public final class FanOut implements AutoCloseable {
     private CompletionStage<RecordPage> fetch(int bytesMax, TopicPartition partition, long offset) {
         PartitionFetch wanted = TopicCalls.from(partition, TopicCalls.at(offset));
         return context.topics()
-                .fetch(FetchRequest.newBuilder().setMaxBytes(bytesMax).addPartitions(wanted))
+                .fetch(FetchRequest.newBuilder()
+                        .setMaxBytes(bytesMax)
+                        .setSkip(SkippedBatches.SKIPPED_BATCHES_UNDECODABLE)
+                        .addPartitions(wanted))
                 .thenApply(answers -> {
                     PartitionRecords answer =
                             answers.isEmpty() ? PartitionRecords.getDefaultInstance() : answers.get(0);

@@ -12,6 +12,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.SkippedBatches;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
@@ -166,13 +167,18 @@ public final class TopicFollower implements AutoCloseable {
         if (next != null) context.system().executionContext().execute(() -> askForEnds(next));
     }
 
+    /** One producer's bad batch must not stop all subscribers. The other followers copy the cluster's state, which must be complete. */
+    private boolean skipsUndecodable() {
+        return start == Start.END;
+    }
+
     private void fetched(PartitionRecords read) {
         TopicPartition partition = TopicCalls.partition(read);
         Long offset = core.fetchOffset(partition);
         try {
             if (read.hasError()) throw CallFailure.of(read.getError());
             while (offset != null && offset < read.getNextOffset()) {
-                RecordPage page = RecordPage.of(read, offset);
+                RecordPage page = RecordPage.of(read, offset, skipsUndecodable());
                 offset = page.nextOffset();
                 core.read(partition, page.records(), offset);
             }
@@ -215,6 +221,7 @@ public final class TopicFollower implements AutoCloseable {
             fetch = own;
             if (offsets.isEmpty()) return;
             FetchRequest.Builder request = RecordPage.request(context.settings().fetchBytes());
+            if (skipsUndecodable()) request.setSkip(SkippedBatches.SKIPPED_BATCHES_UNDECODABLE);
             offsets.forEach(
                     (partition, offset) -> request.addPartitions(TopicCalls.from(partition, TopicCalls.at(offset))));
             Executor whileCurrent = event -> run(() -> {

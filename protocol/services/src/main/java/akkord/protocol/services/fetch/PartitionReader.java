@@ -279,6 +279,11 @@ final class PartitionReader {
                         ErrorCode.RECORD_LIST_TOO_LARGE,
                         records.getTopic() + "-" + records.getPartition() + " at offset " + reader.batchOffset() + ": "
                                 + tooLarge.getMessage());
+            LOG.warn(
+                    "a reader of {} skips the rest of the batch at offset {}: {}",
+                    from.partition(),
+                    reader.batchOffset(),
+                    tooLarge.getMessage());
         }
         return new DecodedRecords(bytes, Math.max(offset, Math.min(below, reader.nextOffset())));
     }

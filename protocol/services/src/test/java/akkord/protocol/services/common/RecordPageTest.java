@@ -55,6 +55,23 @@ class RecordPageTest {
     }
 
     @Test
+    void subscribersSkipAMalformedBatchButNotOneWithAWrongChecksum() {
+        ByteBuffer malformed = batch(3, List.of());
+        // the first record's length
+        malformed.put(RecordBatch.HEADER_BYTES, (byte) 126);
+        PartitionRecords damaged = response(ByteString.copyFrom(malformed.duplicate()), 3);
+        assertThatThrownBy(() -> RecordPage.of(damaged, 0, true)).hasMessageContaining("offset 0 cannot be read");
+
+        RecordBatch.setProducer(malformed, 0, -1, (short) -1, -1);
+        ByteBuffer atOffset3 = batch(1, List.of()).putLong(0, 3);
+        PartitionRecords read = response(ByteString.copyFrom(malformed).concat(ByteString.copyFrom(atOffset3)), 4);
+        assertThat(RecordPage.of(read, 0, true).nextOffset()).isEqualTo(3);
+        assertThat(RecordPage.of(read, 3, true).records())
+                .map(LogRecord::offset)
+                .containsExactly(3L);
+    }
+
+    @Test
     void aRecordWithAWrongOffsetDoesNotHideTheRecordsBehindIt() {
         ByteBuffer batch = batch(3, List.of());
         // The first record's offset delta follows its length, attributes and time.
