@@ -12,7 +12,6 @@ import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.websocket.WebSocketEndpoint.MessageType;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.apache.qpid.protonj2.types.transport.Open;
 
 /** Serves MQTT on its ports, and over WebSocket at {@code /mqtt} of the HTTP port. */
 public final class MqttDoor implements Door, Door.Open {
