@@ -38,11 +38,13 @@ class StompFailoverTest {
                         firstPort,
                         "-Dbroker.default.replication.factor=3",
                         "-Dbroker.min.insync.replicas=2",
+                        "-Dakkord.exchanges.request-timeout=80s",
                         "-Dakkord.queue.lease=10s");
                 StompClient holder = connect(3);
                 StompClient rival = connect(3);
                 StompClient follower = connect(3).subscribe(QueueLoad.TOPIC);
                 StompClient frozen = connect(2);
+                KillChecks kill = new KillChecks(firstPort, firstPort + NODES);
                 AmqpLoad amqp = new AmqpLoad(firstPort + NODES, NODES);
                 JmsLoad jms = new JmsLoad(firstPort + NODES, NODES);
                 QueueLoad load = new QueueLoad(firstPort, NODES)) {
@@ -50,6 +52,7 @@ class StompFailoverTest {
             for (int queue = 0; queue < HELD_QUEUES; queue++) held[queue] = hold(holder, rival, "held-" + queue);
             hold(frozen, rival, "of-the-frozen-node");
             frozen.send(FANOUT, "node 2 has a copy of the bindings");
+            kill.startCopies(cluster.node(3));
             load.start();
             amqp.start();
             jms.start();
@@ -57,12 +60,14 @@ class StompFailoverTest {
             amqp.awaitProgress();
             jms.awaitProgress();
 
-            cluster.node(1).kill9();
+            kill.startCommits();
+            kill.killAndPublish(cluster.node(1));
             load.awaitProgress();
             amqp.awaitProgress();
             jms.awaitProgress();
             bind("bound-after-the-kill");
             frozen.send(FANOUT, "first");
+            kill.makeRoom();
             cluster.node(1).restart();
 
             awaitSpare(cluster, 2);
@@ -103,6 +108,7 @@ class StompFailoverTest {
             load.endAndCheck(follower);
             amqp.endAndCheck();
             jms.endAndCheck();
+            kill.checkThatNothingIsLostOrDoubled();
             System.out.println(load + "; " + amqp + "; " + jms);
         }
     }
