@@ -189,12 +189,12 @@ final class ConsumerMessages {
 
     private static ByteString json(
             TopicPartition partition, LogRecord record, RecordFormat format, boolean withDetails) {
-        return ByteString.fromArrayUnsafe(Json.write(out -> {
+        return Json.inPieces(out -> {
             out.writeStartObject();
             format.writeFields(out, partition, record);
             if (withDetails) RecordFormat.writeDetails(out, record);
             out.writeEndObject();
-        }));
+        });
     }
 
     private static TopicPartition partition(JsonNode json) {

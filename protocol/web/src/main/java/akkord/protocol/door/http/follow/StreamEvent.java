@@ -31,12 +31,12 @@ record StreamEvent(String type, String position, Json.Writer fields) {
     }
 
     ServerEvent toServerEvent() {
-        byte[] json = Json.write(out -> {
+        var json = Json.inPieces(out -> {
             out.writeStartObject();
             fields.write(out);
             out.writeEndObject();
         });
-        return new ServerEvent(type.equals(RECORD) ? "" : type, position, akka.util.ByteString.fromArrayUnsafe(json));
+        return new ServerEvent(type.equals(RECORD) ? "" : type, position, json);
     }
 
     byte[] toMessage() {

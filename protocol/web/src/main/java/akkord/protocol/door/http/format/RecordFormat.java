@@ -57,6 +57,12 @@ public enum RecordFormat {
             .optional("timestamp", Schema.INTEGER)
             .optional("headers", HEADERS);
 
+    /** A record is copied several times while it becomes JSON, outside the memory budget. */
+    private static final long RECORD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
+    /** The size of an escaped control character in JSON. */
+    private static final int ESCAPE_BYTES = 6;
+
     private final String mediaType = "application/vnd.kafka." + name().toLowerCase(Locale.ROOT) + ".v2+json";
 
     public static RecordFormat named(String name) {
@@ -77,8 +83,32 @@ public enum RecordFormat {
         return this == AVRO || this == PROTOBUF || this == JSONSCHEMA;
     }
 
+    /** @throws HttpError if the record is too large for this node's heap, as that of a small compressed batch can be */
+    public void checkSize(TopicPartition partition, LogRecord record) {
+        long bytes = record.storedBytes();
+        if (bytes * ESCAPE_BYTES <= RECORD_BYTES_MAX) return;
+        for (RecordHeader header : record.headers()) bytes += growthAsText(header.name());
+        if (bytes <= RECORD_BYTES_MAX && (this == TEXT || this == CLOUDEVENTS))
+            bytes += growthAsText(record.keyOrEmpty()) + growthAsText(record.valueOrEmpty());
+        if (bytes > RECORD_BYTES_MAX)
+            throw new HttpError(
+                    413,
+                    "the record at offset " + record.offset() + " of " + partition + " takes " + bytes
+                            + " bytes, and this node sends at most " + RECORD_BYTES_MAX
+                            + " over HTTP: continue after it, or raise AKKORD_HEAP");
+    }
+
+    private static long growthAsText(ByteString text) {
+        if (!text.isValidUtf8()) return 0;
+        long growth = 0;
+        for (var bytes = text.iterator(); bytes.hasNext(); )
+            if (Byte.toUnsignedInt(bytes.nextByte()) < ' ') growth += ESCAPE_BYTES - 1;
+        return growth;
+    }
+
     /** The fields that the REST Proxy gives of a record. */
     public void writeFields(JsonGenerator out, TopicPartition partition, LogRecord record) throws IOException {
+        checkSize(partition, record);
         out.writeStringField("topic", partition.topic());
         ofKeys().write(out, "key", record.key());
         if (this == CLOUDEVENTS) {
@@ -114,7 +144,7 @@ public enum RecordFormat {
         else if (json.isPresent()) out.writeRawValue(json.get());
         else if (this == TEXT && bytes.isValidUtf8()) out.writeUTF8String(bytes.toByteArray(), 0, bytes.size());
         else {
-            out.writeBinary(bytes.toByteArray());
+            out.writeBinary(bytes.newInput(), bytes.size());
             if (this != BINARY) out.writeStringField(field + "_encoding", "base64");
         }
     }

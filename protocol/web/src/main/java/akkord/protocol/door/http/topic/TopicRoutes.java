@@ -12,6 +12,7 @@ import akkord.protocol.door.http.Route;
 import akkord.protocol.door.http.Schema;
 import akkord.protocol.door.http.format.BinaryMode;
 import akkord.protocol.door.http.format.CloudEvent;
+import akkord.protocol.door.http.format.RecordFormat;
 import akkord.protocol.door.http.format.RestV2;
 import akkord.protocol.grpc.v1.Cluster;
 import akkord.protocol.grpc.v1.DescribeClusterRequest;
@@ -123,9 +124,11 @@ public final class TopicRoutes {
                 .thenApply(records -> {
                     if (records.isEmpty() || records.get(0).offset() != offset)
                         throw new HttpError(404, partition + " has no committed record at offset " + offset);
+                    RecordFormat.CLOUDEVENTS.checkSize(partition, records.get(0));
                     CloudEvent event = CloudEvent.of(partition, records.get(0));
                     return call.header("Accept").orElse("").contains(CloudEvent.TYPE)
-                            ? Json.ok(ContentTypes.parse(CloudEvent.TYPE), Json.write(event::write))
+                            ? HttpResponse.create()
+                                    .withEntity(ContentTypes.parse(CloudEvent.TYPE), Json.inPieces(event::write))
                             : BinaryMode.response(event);
                 });
     }

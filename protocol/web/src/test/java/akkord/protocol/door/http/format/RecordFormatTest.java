@@ -2,6 +2,7 @@ package akkord.protocol.door.http.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
@@ -9,6 +10,7 @@ import akkord.protocol.door.http.Json;
 import com.google.protobuf.ByteString;
 import java.nio.charset.Charset;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +18,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordFormatTest {
+
+    /** A zero byte takes six as text. The value repeats one array, so the test needs little heap. */
+    @ParameterizedTest
+    @CsvSource({"BINARY, 15", "TEXT, 80"})
+    void aRecordThatIsTooLargeForTheHeapIsRefusedWithItsOffset(RecordFormat format, int heapDivisor) {
+        ByteString zeros = ByteString.copyFrom(new byte[1 << 16]);
+        int copies = (int) (Runtime.getRuntime().maxMemory() / heapDivisor / zeros.size());
+        LogRecord record =
+                new LogRecord(7, 0, null, ByteString.copyFrom(Collections.nCopies(copies, zeros)), List.of());
+        assertThatThrownBy(() -> Json.write(out -> {
+                    out.writeStartObject();
+                    format.writeFields(out, new TopicPartition("large", 0), record);
+                }))
+                .hasMessageContainingAll("offset 7", "AKKORD_HEAP");
+    }
 
     @ParameterizedTest
     @ValueSource(
