@@ -16,6 +16,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -136,6 +137,45 @@ class SecuredSqlTest {
             assertThat(Rows.of(sql, "SELECT DISTINCT table_name FROM information_schema.columns"))
                     .containsExactly("sales");
         }
+    }
+
+    @Test
+    void aViewNeedsTheRightToReadItAndItsTopics() throws Exception {
+        try (Connection sql = clerk();
+                Admin admin = Admin.create(secured.admin(node.kafkaServer()))) {
+            admin.createTopics(List.of(view("wages", "SELECT * FROM salaries"), view("goods", "SELECT * FROM sales")))
+                    .all()
+                    .get();
+            admin.createAcls(List.of(clerkMay(AclOperation.READ, "wages")))
+                    .all()
+                    .get();
+
+            for (String statement : List.of(
+                    "SELECT * FROM wages",
+                    "EXPLAIN SELECT * FROM wages",
+                    "SUBSCRIBE SELECT * FROM wages",
+                    "SELECT * FROM goods",
+                    "CREATE OR REPLACE VIEW wages AS SELECT 1",
+                    "CREATE OR REPLACE TABLE sales (item int)",
+                    "DROP VIEW wages"))
+                assertThat(Rows.error(sql, statement).getSQLState())
+                        .as(statement)
+                        .isEqualTo("42501");
+            assertThat(Rows.of(sql, "SELECT column_name FROM information_schema.columns"))
+                    .contains("item")
+                    .doesNotContain("pay");
+            assertThat(Rows.of(sql, "SELECT viewname FROM pg_views"))
+                    .contains("wages")
+                    .doesNotContain("goods");
+
+            admin.deleteAcls(List.of(clerkMay(AclOperation.READ, "wages").toFilter()))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static NewTopic view(String name, String select) {
+        return new NewTopic(name, 1, (short) 1).configs(Map.of("akkord.sql.view", select));
     }
 
     @Test
