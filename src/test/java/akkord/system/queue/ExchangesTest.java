@@ -641,6 +641,26 @@ class ExchangesTest {
     }
 
     @Test
+    void concurrentCommitsKeepToTheLengthOfAQueue() throws Exception {
+        client.queue("race-short", true, Map.of("x-max-length", 2, "x-overflow", "reject-publish"));
+        client.queue("race-long", true, PLAIN);
+        List<String> queues = List.of("race-short", "race-long");
+        List<CompletionStage<Boolean>> commits = IntStream.range(0, 6)
+                .mapToObj(index -> {
+                    Transaction transaction = client.host.transaction();
+                    for (String queue : queues) transaction.publish("", message(queue, "job", PLAIN), List.of());
+                    return transaction.commit().handle((done, failure) -> failure == null);
+                })
+                .toList();
+
+        int committed = 0;
+        for (CompletionStage<Boolean> commit : commits) if (await(commit)) committed++;
+
+        assertThat(committed).isEqualTo(2);
+        for (String queue : queues) assertThat(client.ready(queue)).hasSize(2);
+    }
+
+    @Test
     void aCommitSkipsTheAcknowledgementsOfADeletedQueue() throws Exception {
         for (String queue : List.of("deleted-in", "deleted-out")) client.queue(queue, true, PLAIN);
         client.publish("", "deleted-in", "job");

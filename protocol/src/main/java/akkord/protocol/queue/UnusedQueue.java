@@ -5,6 +5,11 @@ public final class UnusedQueue {
 
     private UnusedQueue() {}
 
+    /** The lifetime of a delayed message has not begun, so a queue with dead letters stays until the message is due. */
+    public static boolean waitsForDelayed(QueueOptions options, long delayedCount) {
+        return options.hasDeadLetters() && delayedCount > 0;
+    }
+
     /**
      * A delay queue must outlive its messages, so a queue stays while one of them will become a dead letter within its unused time.
      *

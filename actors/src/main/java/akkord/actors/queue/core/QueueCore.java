@@ -301,6 +301,7 @@ public final class QueueCore {
         return letters.isIdle()
                 && state.prepared().isEmpty()
                 && !hasListener()
+                && !UnusedQueue.waitsForDelayed(options, state.backlog().delayedCount())
                 && UnusedQueue.isDue(
                         options, lastUsedMillis + REPLY_MILLIS, state.backlog().nextExpiryMillis(), nowMillis);
     }

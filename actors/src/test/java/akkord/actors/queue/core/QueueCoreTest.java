@@ -259,6 +259,21 @@ class QueueCoreTest {
     }
 
     @Test
+    void anUnusedQueueStaysUntilItsDelayedMessageIsADeadLetter() {
+        start(QueueOptions.builder()
+                .unusedMillis(2_000)
+                .deadLetterExchange("jobs")
+                .build());
+        arrive(1, 0, now + 9_000, now + 10_000);
+        for (int second = 0; second < 11; second++) {
+            now += 1_000;
+            core.caughtUp(now);
+            decide();
+        }
+        assertThat(chores).singleElement().isInstanceOf(QueueEffect.CopyLetters.class);
+    }
+
+    @Test
     void aMillionDelaysAndTenMillionMessagesTakeLessThanTenMegabytesAndTheLimitStopsMore() {
         start(QueueOptions.DURABLE);
         arrive(10_000_000, 0, 0, NEVER);

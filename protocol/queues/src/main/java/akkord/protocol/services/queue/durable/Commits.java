@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingDeque;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,9 @@ final class Commits {
      */
     private final BlockingDeque<Idle> idle = new LinkedBlockingDeque<>(IDLE_PRODUCERS_MAX);
 
+    /** By queue that rejects when full: the end of its newest commit in progress. */
+    private final Map<String, CompletableFuture<Void>> lastCommits = new ConcurrentHashMap<>();
+
     private record Idle(CommitId next, long sinceMillis) {}
 
     Commits(DurableContext context, QueueCatalog catalog, KeeperCalls keepers, QueueWriter writer) {
@@ -77,7 +82,30 @@ final class Commits {
         if (single != null)
             return single.whenComplete(
                     (done, failure) -> work.setMayHaveTakenEffect(failure == null || !isDefinite(failure)));
-        return checkRoom(work).thenCompose(fits -> begin()).thenCompose(commit -> new Commit(work, commit).run());
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        return awaitEarlierCommits(work, ended)
+                .thenCompose(earlier -> checkRoom(work))
+                .thenCompose(fits -> begin())
+                .thenCompose(commit -> new Commit(work, commit).run())
+                .whenCompleteAsync((done, failure) -> ended.complete(null), context.executor());
+    }
+
+    /**
+     * A queue's length omits uncommitted messages, so the commits to a queue that rejects when full run one at a time. The lock gives them
+     * the same order in all queues. The wait ends after the call timeout, so that the timeouts of failing commits do not add up.
+     */
+    private synchronized CompletionStage<Void> awaitEarlierCommits(CommitWork work, CompletableFuture<Void> ended) {
+        List<String> limited = work.queues.keySet().stream()
+                .filter(queue -> catalog.require(queue).options().rejectsWhenFull())
+                .toList();
+        List<CompletableFuture<Void>> earlier = new ArrayList<>();
+        for (String queue : limited) {
+            CompletableFuture<Void> last = lastCommits.put(queue, ended);
+            if (last != null) earlier.add(last);
+            ended.thenRun(() -> lastCommits.remove(queue, ended));
+        }
+        return CompletableFuture.allOf(earlier.toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, context.settings().callTimeout().toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Whether the transaction has committed. It is aborted if it is still open. */

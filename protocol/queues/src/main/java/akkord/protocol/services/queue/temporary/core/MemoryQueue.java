@@ -342,6 +342,8 @@ public final class MemoryQueue<C> {
 
     private long unusedUntilMillis() {
         if (options.unusedMillis() == NONE || listening > 0 || held > 0) return MessageTerms.NEVER;
+        if (UnusedQueue.waitsForDelayed(options, waiting.delayedCount() + spilled.delayedCount()))
+            return MessageTerms.NEVER;
         return usedMillis + Math.min(options.unusedMillis(), MessageHeaders.NUMBER_MAX);
     }
 
