@@ -23,6 +23,9 @@ public final class HeldRecords {
 
     private static final int OBJECTS_BYTES = 256;
 
+    /** A record above this size is most of its buffer, and a copy would need twice its size again. */
+    private static final int COPIED_RECORD_BYTES_MAX = 4 << 20;
+
     private final long bytesMax;
     private final long leastBytes;
     private final MemoryAccount account;
@@ -57,6 +60,7 @@ public final class HeldRecords {
 
     /** Keys and values are views that would keep the whole buffer of the fetch alive. */
     private static PartitionRecords copy(PartitionRecords records) {
+        if (records.getRecordsCount() == 1 && records.getSerializedSize() > COPIED_RECORD_BYTES_MAX) return records;
         try {
             return PartitionRecords.parseFrom(records.toByteArray());
         } catch (InvalidProtocolBufferException impossible) {
