@@ -37,6 +37,12 @@ public final class StateAccount implements AutoCloseable {
         return budget.bytesMax(kind) - budget.heldBytes(kind);
     }
 
+    /** The room with half of the reserve, while this owner holds less than a quarter of one: it is not what has filled the kind. */
+    public long roomBySizeBytes() {
+        long reserve = budget.limits().guaranteedBytes();
+        return roomBytes() + (bytes < reserve / 4 ? reserve / 2 : 0);
+    }
+
     /** The room for a small owner that exists already. It includes a reserve, so that it goes on after another has filled the kind. */
     public long roomWithReserveBytes() {
         return roomBytes() + budget.limits().guaranteedBytes();

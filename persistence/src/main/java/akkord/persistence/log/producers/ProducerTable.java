@@ -148,7 +148,7 @@ public final class ProducerTable {
     /** Finds memory for one more producer. It never takes that of one that may still retry, whose records would be stored twice. */
     private boolean makeRoom(long nowMillis) {
         if (slots.size() < PRODUCERS_EXPECTED || slots.size() >= producersMax) return true;
-        long room = slots.size() < FEW_PRODUCERS ? memory.roomToResumeBytes() : memory.roomBytes();
+        long room = slots.size() < FEW_PRODUCERS ? memory.roomToResumeBytes() : memory.roomBySizeBytes();
         if (room >= PRODUCER_BYTES) return true;
         for (Iterator<Slot> oldestFirst = slots.values().iterator(); oldestFirst.hasNext(); ) {
             if (!isIdle(oldestFirst.next(), nowMillis, RETRIES_END_MILLIS)) continue;
