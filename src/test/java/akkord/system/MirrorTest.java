@@ -528,6 +528,21 @@ class MirrorTest {
     }
 
     @Test
+    void aForcedPromotionNamesAStoppedPartitionAndFails() throws Exception {
+        mirror("replaced", "a");
+        source.admin.deleteTopics(List.of("replaced")).all().get();
+        source.create("replaced", 1, 1, Map.of());
+        source.write("replaced", "x");
+        awaitState("replaced", State.STATE_STOPPED);
+
+        var ran = targetNode.run("mirror", "promote", "replaced", "--force");
+
+        ran.refused("may have data that is missing here");
+        assertThat(ran.out()).contains("replaced-0", "created another of its name");
+        target.write("replaced", "b");
+    }
+
+    @Test
     void aBatchThatIsTooLargeStopsOnlyItsPartition() throws Exception {
         source.create("large-neighbour", 1, 1, Map.of());
         mirror("large", "a");

@@ -1,11 +1,14 @@
 package akkord.system;
 
+import static com.google.common.io.Files.fileTraverser;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.persistence.store.Content;
 import akkord.persistence.store.FolderStore;
 import akkord.persistence.store.ObjectStore;
+import com.google.common.collect.Streams;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -45,13 +47,15 @@ class StoreRestoreTest {
         return RunningNode.start(folder.resolve(name), options.toArray(String[]::new));
     }
 
-    private List<Path> objects(String part, String suffix) throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve("store"))) {
-            return files.filter(file ->
-                            file.toString().contains(part) && file.toString().endsWith(suffix))
-                    .sorted()
-                    .toList();
-        }
+    /** Unlike {@link Files#walk}, this does not fail when the node deletes a file meanwhile. */
+    private List<Path> objects(String part, String suffix) {
+        return Streams.stream(
+                        fileTraverser().breadthFirst(folder.resolve("store").toFile()))
+                .map(File::toPath)
+                .filter(file ->
+                        file.toString().contains(part) && file.toString().endsWith(suffix))
+                .sorted()
+                .toList();
     }
 
     @Test
@@ -95,14 +99,7 @@ class StoreRestoreTest {
                     TieredTopic.PATIENCE,
                     () -> lost.offset("old", OffsetSpec.earliestLocal()) == 3
                             && lost.offset("ledger", OffsetSpec.earliestLocal()) == 11);
-            // Each partition's manifest and the node's report are renewed within a claim interval.
-            for (int report = 0; report < 3; report++) {
-                var written =
-                        Files.getLastModifiedTime(objects("progress", ".report").get(0));
-                Eventually.holds("the next report", TieredTopic.PATIENCE, () -> !Files.getLastModifiedTime(
-                                objects("progress", ".report").get(0))
-                        .equals(written));
-            }
+            awaitReports();
             node.run("backup", folder.resolve("backup").toString(), "--topic=large,small")
                     .succeeded();
             Path deleted = objects(oldId, ".log").get(1);
@@ -149,6 +146,64 @@ class StoreRestoreTest {
                     assertThat(contents.config(ConfigResource.Type.TOPIC, topic))
                             .containsEntry("retention.ms", "-1");
             }
+        }
+    }
+
+    @Test
+    void aRecreatedTopicGetsNoOldOffsetsAndKeptTopicsAreNotCalledComplete() throws Exception {
+        Path manifest;
+        byte[] earlier;
+        try (RunningNode node = start("lost", "-Dakkord.store.upload-wait-max=1s");
+                MirroredCluster lost = new MirroredCluster(node.kafkaServer(), Map.of())) {
+            lost.create("events", 1, 1, TIERED);
+            lost.write("events", "old");
+            lost.commit("readers", "events", new OffsetAndMetadata(1));
+            Eventually.holds("a snapshot", TieredTopic.PATIENCE, () -> !objects("snapshot", "manifest")
+                    .isEmpty());
+            manifest = objects("snapshot", "manifest").get(0);
+            Eventually.holds("a snapshot with the group", TieredTopic.PATIENCE, () -> Files.readString(
+                            manifest, StandardCharsets.ISO_8859_1)
+                    .contains("readers"));
+            earlier = Files.readAllBytes(manifest);
+            lost.admin.deleteTopics(List.of("events")).all().get();
+            lost.create("events", 1, 1, TIERED);
+            lost.write("events", "new");
+            Eventually.holds(
+                    "the upload", TieredTopic.PATIENCE, () -> lost.offset("events", OffsetSpec.earliestLocal()) == 1);
+            awaitReports();
+            node.kill9();
+        }
+        // As if the node had been lost before its next snapshot.
+        Files.write(manifest, earlier);
+
+        try (RunningNode node = start("new");
+                MirroredCluster restored = new MirroredCluster(node.kafkaServer(), Map.of())) {
+            String said = node.run("restore", "--from-store").succeeded().out();
+
+            assertThat(restored.values("events")).containsExactly("new");
+            assertThat(restored.admin.listGroups().all().get()).isEmpty();
+            assertThat(said).contains("the snapshot lacks events");
+            assertThat(node.run("restore", "--from-store", "--existing-topics")
+                            .succeeded()
+                            .out())
+                    .contains("The records of events were here already, and were not checked")
+                    .doesNotContain("every record");
+            // As a restore leaves it that is killed before its last step.
+            restored.admin.deleteTopics(List.of("events")).all().get();
+            restored.create("events", 1, 1, Map.of("remote.storage.enable", "true", "max.message.bytes", "0"));
+            node.run("restore", "--from-store", "--existing-topics").refused("A restore of events has not finished");
+        }
+    }
+
+    /** Each partition's manifest and the node's report are renewed within a claim interval. */
+    private void awaitReports() throws IOException {
+        Eventually.holds("a report", TieredTopic.PATIENCE, () -> !objects("progress", ".report")
+                .isEmpty());
+        Path file = objects("progress", ".report").get(0);
+        for (int report = 0; report < 3; report++) {
+            var written = Files.getLastModifiedTime(file);
+            Eventually.holds("the next report", TieredTopic.PATIENCE, () -> !Files.getLastModifiedTime(file)
+                    .equals(written));
         }
     }
 

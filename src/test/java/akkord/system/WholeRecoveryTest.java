@@ -102,6 +102,7 @@ class WholeRecoveryTest {
                 cluster.add(LevelThreeData.withOptions(options)).begin("--join", first.clusterAddress());
             cluster.others(first).forEach(RunningNode::awaitReady);
             run(standby, "mirror", "create", "site", "--from", first.kafkaServer(), "--site", first.server());
+            standby.run("mirror", "delete", "site").refused("snapshot of its site");
             run(first, "mirror", "create", "upstream", "--from", upstream.kafkaServer());
             standby.run("queue", "create", "billing").refused("stands by for another site");
             fillThroughKafka(source);
@@ -122,6 +123,7 @@ class WholeRecoveryTest {
             }
             awaitStore(cluster);
             assertThat(run(standby, "mirror", "promote", "site")).contains("Nothing is missing. Checked:");
+            run(standby, "mirror", "delete", "site");
             cluster.others().forEach(RunningNode::kill9);
         }
     }

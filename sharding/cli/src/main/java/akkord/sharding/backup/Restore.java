@@ -86,7 +86,7 @@ public final class Restore {
                 .collect(Collectors.toSet());
     }
 
-    static String named(Collection<String> topics) {
+    public static String named(Collection<String> topics) {
         String some = topics.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
         return topics.size() > NAMED_MAX ? some + " and " + (topics.size() - NAMED_MAX) + " more" : some;
     }

@@ -154,6 +154,8 @@ public final class RestoreFromStore {
                         .map(TopicSummary::getName)
                         .collect(Collectors.toSet());
         List<StoredTopic> checked = new ArrayList<>();
+        List<String> unfinished = new ArrayList<>();
+        List<String> taken = new ArrayList<>();
         for (StoredTopic stored : topics) {
             StoredTopic topic = stored.toBuilder()
                     .putAllConfig(retention.settings(stored.getConfigMap(), stored.getInheritedMap()))
@@ -161,14 +163,31 @@ public final class RestoreFromStore {
             if (!"true".equalsIgnoreCase(topic.getConfigOrDefault(TIERED, "").trim()))
                 throw new BackupException(
                         "A topic that is restored from the store stays tiered: " + TIERED + " must be true.");
-            if (present.contains(topic.getName()) && isBegun(topic)) begun.add(topic.getName());
-            else
+            if (!present.contains(topic.getName()))
                 node.call(
                         TopicsMethods.CREATE,
                         creation(topic).setValidateOnly(true).build());
+            else if (isBegun(topic)) begun.add(topic.getName());
+            else if (isUnfinished(topic)) unfinished.add(topic.getName());
+            else taken.add(topic.getName());
             checked.add(topic);
         }
+        if (!unfinished.isEmpty())
+            throw new BackupException("A restore of " + Restore.named(unfinished)
+                    + " has not finished: unless it still runs, delete these topics and run it again.");
+        if (!taken.isEmpty())
+            throw new BackupException(
+                    "The cluster has " + Restore.named(taken)
+                            + " already: delete what is to be replaced, or keep what an earlier attempt has restored with --existing-topics.");
         return checked;
+    }
+
+    /** Whether the topic here, which must exist, still refuses records as it does during a restore. */
+    public boolean isUnfinished(StoredTopic stored) throws IOException, InterruptedException {
+        return !stored.getConfigOrDefault(SIZE_LIMIT, "").equals("0")
+                && describe(stored.getName()).getConfigList().stream()
+                        .anyMatch(entry -> entry.getName().equals(SIZE_LIMIT)
+                                && entry.getValue().equals("0"));
     }
 
     /** Whether the topic here is as a restore creates it: closed for records, not tiered yet, and empty. */

@@ -218,6 +218,13 @@ final class MirrorAdmin {
     DeleteMirrorResponse delete(DeleteMirrorRequest in) {
         String name = in.getName();
         DeleteMirrorResponse.Builder response = DeleteMirrorResponse.newBuilder();
+        MirrorImage mirror = context.metadata().image().mirrors().get(name);
+        if (mirror != null && mirror.coversSite() && !in.getDeleteTopics())
+            throw new RefusedException(
+                    ErrorCode.POLICY_VIOLATION,
+                    "mirror " + name
+                            + " has not restored the snapshot of its site, which has the queues and other state:"
+                            + " finish `akkord mirror promote`, or discard the snapshot and the unpromoted topics with --delete-topics");
         if (in.getDeleteTopics()) {
             // A running mirror would create the topics again.
             if (context.mirror(name).state() == MirrorImage.State.RUNNING) setState(name, MirrorImage.State.PAUSED);

@@ -8,7 +8,6 @@ import akkord.sharding.backup.BackupFolder;
 import akkord.sharding.backup.Restore;
 import akkord.sharding.backup.RestoreFromStore;
 import akkord.sharding.backup.SchemaRestore;
-import akkord.sharding.backup.StateKind;
 import akkord.sharding.backup.cluster.TopicSelection;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.NodeCommand;
@@ -175,11 +174,17 @@ public final class RestoreCommand extends NodeCommand {
             RemoteSnapshot snapshot = RemoteSnapshot.inStore(node, tiers.sourceClusterId());
             BackupContents contents = tiers.hasSnapshot() ? selected(snapshot, found, report) : null;
             Set<String> existing = new HashSet<>(keepsExisting ? Restore.topicsOf(node) : Set.of());
-            found.removeIf(topic -> existing.contains(topic.getName()) || isInSnapshot(topic, contents));
-            List<StoredTopic> stored =
-                    tiers.check(found.stream().map(this::asAsked).toList());
+            found.removeIf(topic -> SnapshotOverlap.isSuperseded(topic, contents));
+            for (StoredTopic topic : found)
+                if (existing.contains(topic.getName()) && tiers.isUnfinished(topic)) existing.remove(topic.getName());
+            report.noteUnchecked(found, contents, existing);
+            List<StoredTopic> stored = tiers.check(found.stream()
+                    .filter(topic -> !existing.contains(topic.getName()))
+                    .map(this::asAsked)
+                    .toList());
             stored.forEach(topic -> existing.add(topic.getName()));
-            StoredCut cut = tiers.cut(stored);
+            // A transaction may also have records in the topics that an earlier attempt has restored.
+            StoredCut cut = tiers.cut(stored.isEmpty() ? stored : found);
             report.notes.addAll(tiers.checkRetention(stored, cut));
             Restore rest = contents == null
                     ? null
@@ -218,6 +223,7 @@ public final class RestoreCommand extends NodeCommand {
             report.losses.add("everything but the tiered topics: the snapshot has no readable manifest");
             return null;
         }
+        all = SnapshotOverlap.withoutRecreated(all, tiered);
         Set<String> names = new TreeSet<>(topics);
         // A tiered topic may be younger than the snapshot.
         for (StoredTopic topic : tiered)
@@ -225,16 +231,6 @@ public final class RestoreCommand extends NodeCommand {
                 names.remove(topic.getName());
         if (names.isEmpty() && !topics.isEmpty()) return null;
         return asAsked(snapshot.intact(TopicSelection.of(all, names, "store"), report.losses::add));
-    }
-
-    /** Whether the snapshot's topic of that name counts instead: it is a queue, or has replaced the tiered one. */
-    private static boolean isInSnapshot(StoredTopic tiered, @Nullable BackupContents contents) {
-        return contents != null
-                && contents.getTopicsList().stream()
-                        .anyMatch(topic -> topic.getName().equals(tiered.getName())
-                                && !topic.getKeptElsewhere()
-                                && topic.getLeftOut().isEmpty()
-                                && (!StateKind.isPlain(topic) || contents.getTakenMs() > tiered.getCompleteUntilMs()));
     }
 
     private StoredTopic asAsked(StoredTopic stored) {

@@ -2,9 +2,11 @@ package akkord.sharding.cli.backup;
 
 import akkord.protocol.batch.CopiedBatches;
 import akkord.protocol.grpc.v1.BackupContents;
+import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.LostRecords;
 import akkord.protocol.grpc.v1.StoredCut;
 import akkord.protocol.grpc.v1.StoredTopic;
+import akkord.sharding.backup.Restore;
 import akkord.sharding.backup.RestoreFromStore;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.output.Quantities;
@@ -13,6 +15,8 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the outcome of {@code akkord restore --from-store}. */
@@ -23,6 +27,7 @@ final class StoreReport {
 
     final List<String> notes = new ArrayList<>();
 
+    private final Set<String> kept = new TreeSet<>();
     private final PrintWriter out;
     private final boolean dryRun;
     private final boolean skipsVerification;
@@ -31,6 +36,24 @@ final class StoreReport {
         this.out = out;
         this.dryRun = dryRun;
         this.skipsVerification = skipsVerification;
+    }
+
+    /** Notes the topics that are kept as they are here, and the tiered ones that may have been deleted. */
+    void noteUnchecked(List<StoredTopic> tiered, @Nullable BackupContents snapshot, Set<String> existing) {
+        Set<String> onlyTiered = new TreeSet<>();
+        tiered.forEach(topic -> onlyTiered.add(topic.getName()));
+        kept.addAll(onlyTiered);
+        if (snapshot != null) {
+            for (BackupTopic topic : snapshot.getTopicsList()) {
+                onlyTiered.remove(topic.getName());
+                if (!topic.getInternal()) kept.add(topic.getName());
+            }
+            if (!onlyTiered.isEmpty())
+                notes.add(
+                        "the snapshot lacks " + Restore.named(onlyTiered)
+                                + ": such a topic was created after it or deleted shortly before it, and has no offsets of groups");
+        }
+        kept.retainAll(existing);
     }
 
     /**
@@ -51,13 +74,15 @@ final class StoreReport {
                     "the store has no snapshot of that cluster, so only tiered topics are restored; `akkord restore FOLDER --existing-topics` adds the rest from a backup");
         losses.forEach(loss -> out.println("Left out: " + loss + "."));
         notes.forEach(note -> out.println("Note: " + note + "."));
+        if (!kept.isEmpty())
+            out.println("The records of " + Restore.named(kept) + " were here already, and were not checked.");
         long topics = tieredTopics;
         long untilMillis = cut.getUntilMs();
         if (snapshot != null) {
             out.println("The snapshot has " + BackupOutput.summary(snapshot)
                     + (snapshot.hasSecurity() ? ", and " + BackupOutput.summary(snapshot.getSecurity()) : "") + ".");
             topics += snapshot.getTopicsList().stream()
-                    .filter(topic -> !topic.getKeptElsewhere())
+                    .filter(topic -> !topic.getKeptElsewhere() && !kept.contains(topic.getName()))
                     .count();
             untilMillis = Math.min(untilMillis, snapshot.getTakenMs());
         }
@@ -66,7 +91,7 @@ final class StoreReport {
         if (!losses.isEmpty())
             throw new CommandFailedException(
                     summary + ", without what is named above. A transaction that had records there is incomplete.");
-        out.println(summary + (untilMillis == Long.MAX_VALUE ? "." : completeness(untilMillis)));
+        out.println(summary + (untilMillis == Long.MAX_VALUE || !kept.isEmpty() ? "." : completeness(untilMillis)));
     }
 
     private String completeness(long untilMillis) {

@@ -19,7 +19,9 @@ final class MirrorDeleteCommand extends NodeCommand {
     @Parameters(paramLabel = "NAME", description = "The mirror's name.")
     private String name = "";
 
-    @Option(names = "--delete-topics", description = "Also delete its topics here that are not promoted.")
+    @Option(
+            names = "--delete-topics",
+            description = "Also delete its topics here that are not promoted, and its snapshot of a site.")
     private boolean deletesTopics;
 
     @Override

@@ -1,6 +1,8 @@
 package akkord.sharding.cli.mirror;
 
 import akkord.protocol.grpc.v1.DescribeMirrorRequest;
+import akkord.protocol.grpc.v1.MirrorDescription;
+import akkord.protocol.grpc.v1.MirrorPartition;
 import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.PromoteMirrorRequest;
 import akkord.protocol.grpc.v1.PromoteMirrorResponse;
@@ -72,7 +74,8 @@ final class MirrorPromoteCommand extends NodeCommand {
         PromoteMirrorResponse checked = null;
         String shown = "";
         try (AkkordClient client = connection.open()) {
-            SiteFailover site = coversSite(client) ? new SiteFailover(client, name) : null;
+            MirrorDescription before = describe(client);
+            SiteFailover site = topics.isEmpty() && !before.getSite().isEmpty() ? new SiteFailover(client, name) : null;
             if (site != null && !isForced) site.check();
             while (true) {
                 PromoteMirrorResponse response = attempt(client, request);
@@ -80,7 +83,8 @@ final class MirrorPromoteCommand extends NodeCommand {
                 String waitingFor = MirrorText.printable(response.getWaitingFor());
                 // The attempt that has checked the source may be an earlier one than the last.
                 if (response.getIsChecked()) checked = response;
-                if (waitingFor.isEmpty()) return report(response, checked == null ? response : checked, missing, site);
+                if (waitingFor.isEmpty())
+                    return report(before, response, checked == null ? response : checked, missing, site);
                 if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) > waitMillis)
                     throw new CommandFailedException("The promotion is not complete: it waits for " + waitingFor + ".");
                 if (!waitingFor.equals(shown)) err().println("Waiting for " + waitingFor);
@@ -104,17 +108,31 @@ final class MirrorPromoteCommand extends NodeCommand {
         }
     }
 
-    private boolean coversSite(AkkordClient client) throws IOException, InterruptedException {
+    private MirrorDescription describe(AkkordClient client) throws IOException, InterruptedException {
         DescribeMirrorRequest request =
                 DescribeMirrorRequest.newBuilder().setName(name).build();
-        return topics.isEmpty()
-                && !Retries.of(() -> client.call(MirrorsMethods.DESCRIBE, request, MirrorCommand.ANSWER_WITHIN))
-                        .getSite()
-                        .isEmpty();
+        return Retries.of(() -> client.call(MirrorsMethods.DESCRIBE, request, MirrorCommand.ANSWER_WITHIN));
+    }
+
+    /** Prints the chosen partitions that had stopped, whose lag does not tell what they lack. Returns whether there are any. */
+    private boolean printStopped(MirrorDescription before) {
+        List<MirrorPartition> stopped = before.getPartitionsList().stream()
+                .filter(partition -> partition.getState() == MirrorPartition.State.STATE_STOPPED
+                        && (topics.isEmpty() || topics.contains(partition.getTopic())))
+                .toList();
+        for (MirrorPartition partition : stopped)
+            out().println("Left out: the source's later records of " + partition.getTopic() + "-"
+                    + partition.getPartition() + ", which had stopped: " + MirrorText.printable(partition.getProblem())
+                    + ".");
+        return !stopped.isEmpty();
     }
 
     private int report(
-            PromoteMirrorResponse response, PromoteMirrorResponse checked, long missing, @Nullable SiteFailover site)
+            MirrorDescription before,
+            PromoteMirrorResponse response,
+            PromoteMirrorResponse checked,
+            long missing,
+            @Nullable SiteFailover site)
             throws IOException, InterruptedException {
         PrintWriter out = out();
         out.println("Promoted " + Quantities.count(response.getTopicsCount(), "topic") + " with "
@@ -123,8 +141,9 @@ final class MirrorPromoteCommand extends NodeCommand {
             out.println("Open transactions are aborted. When the source was last seen, it was "
                     + Quantities.count(missing, "record") + " ahead.");
         MirrorText.printNotes(checked.getNotesList(), out);
+        boolean hadStopped = isForced && printStopped(before);
         boolean lacksState = site != null && !restore(site);
-        if (lacksState || (checked.getIsChecked() && !checked.getIsComplete()))
+        if (hadStopped || lacksState || (checked.getIsChecked() && !checked.getIsComplete()))
             throw new CommandFailedException(
                     "The topics are promoted, but the source may have data that is missing here: keep it until you have read the notes above.");
         if (site == null && checked.getIsComplete()) {
