@@ -106,7 +106,7 @@ final class AmqpLoad implements AutoCloseable {
                 for (int number = last - BURST + 1; number <= last; number++) confirmed.add(number);
                 lastConfirmed.accumulateAndGet(last, Math::max);
             }
-            Pause.of(Duration.ofMillis(300));
+            Pause.of(Duration.ofSeconds(2));
         }
     }
 

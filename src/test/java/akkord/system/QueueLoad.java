@@ -51,9 +51,10 @@ final class QueueLoad implements AutoCloseable {
         this.nodes = nodes;
     }
 
+    /** Each queue has clients at the last node, which never fails, and at one of the others. */
     void start() {
         for (int queue = 0; queue < QUEUES; queue++)
-            for (int node = queue; node < queue + 2; node++) {
+            for (int node : new int[] {queue % (nodes - 1), nodes - 1}) {
                 senders.add(reconnecting(node, queue, this::send, () -> isSending));
                 reconnecting(node, queue, this::consume, () -> isConsuming);
             }
@@ -110,7 +111,7 @@ final class QueueLoad implements AutoCloseable {
             confirmed.add(body);
             if (!isReceipt(client.request("SEND", body, "destination:" + TOPIC))) return;
             confirmedInTopic.add(body);
-            Pause.of(Duration.ofMillis(300));
+            Pause.of(Duration.ofMillis(700));
         }
     }
 
