@@ -528,6 +528,23 @@ class MirrorTest {
     }
 
     @Test
+    void aForcedPromotionOfACopyThatLagsFails() throws Exception {
+        source.create("lagging", 1, 1, Map.of());
+        source.write("lagging", "a", "b", "c");
+        client.call(
+                MirrorsMethods.CREATE,
+                request("lagging").setMaxBytesPerSecond(1).build());
+        Eventually.holds(
+                "the first batch",
+                WITHIN,
+                () -> describe("lagging").getPartitions(0).getEndOffset() > 0);
+
+        targetNode.run("mirror", "promote", "lagging", "--force").refused("may have data that is missing here");
+
+        target.write("lagging", "promoted all the same");
+    }
+
+    @Test
     void aForcedPromotionNamesAStoppedPartitionAndFails() throws Exception {
         mirror("replaced", "a");
         source.admin.deleteTopics(List.of("replaced")).all().get();

@@ -143,7 +143,7 @@ final class MirrorPromoteCommand extends NodeCommand {
         MirrorText.printNotes(checked.getNotesList(), out);
         boolean hadStopped = isForced && printStopped(before);
         boolean lacksState = site != null && !restore(site);
-        if (hadStopped || lacksState || (checked.getIsChecked() && !checked.getIsComplete()))
+        if (missing > 0 || hadStopped || lacksState || (checked.getIsChecked() && !checked.getIsComplete()))
             throw new CommandFailedException(
                     "The topics are promoted, but the source may have data that is missing here: keep it until you have read the notes above.");
         if (site == null && checked.getIsComplete()) {
