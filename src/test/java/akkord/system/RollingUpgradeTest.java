@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A cluster of a release becomes one of this build, node by node, while clients of both ports work. */
 @Tag("faults")
@@ -33,8 +33,14 @@ class RollingUpgradeTest {
     private final MqttFleet fleet = new MqttFleet(3);
     private boolean hasMqtt;
 
+    /** All releases, or the newest N with {@code -Dakkord.upgrades.releases=N}. Each takes minutes. */
+    static List<ReleasedBuild> releases() {
+        List<ReleasedBuild> all = List.of(ReleasedBuild.values());
+        return all.subList(all.size() - Integer.getInteger("akkord.upgrades.releases", all.size()), all.size());
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("releases")
     void nothingIsLostWhileNodesGoForwardAndOneGoesBack(ReleasedBuild release) throws Exception {
         Path released = release.home();
         hasMqtt = release.featureLevel >= 4;
