@@ -35,6 +35,10 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
             "__cluster_metadata",
             TopicName.LIVE_QUERIES);
 
+    /** Nodes and restores create these with a partition count. Creation on first use, at any door, gives none. */
+    private static final Set<String> NEVER_AUTO_CREATED =
+            Set.of(TopicName.MQTT_STATE, TopicName.MQTT_RETAINED, TopicName.LIVE_QUERIES);
+
     private final ControllerRules rules;
 
     CreateTopicsHandler(ControllerRules rules) {
@@ -129,6 +133,12 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                 throw refuse(ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + name + " already exists");
             if (RESERVED.contains(name) && !topic.internal())
                 throw refuse(ErrorCode.POLICY_VIOLATION, "topic name " + name + " is reserved; choose another");
+            if (NEVER_AUTO_CREATED.contains(TopicName.collisionKey(name))
+                    && topic.partitions() == -1
+                    && topic.assignment().isEmpty())
+                throw refuse(
+                        ErrorCode.INVALID_TOPIC_EXCEPTION,
+                        "topic name " + name + " is reserved for an internal topic; choose another");
             String other = namesByCollisionKey.get(TopicName.collisionKey(name));
             if (other != null)
                 throw refuse(

@@ -121,6 +121,13 @@ class ControllerCoreTest {
     }
 
     @Test
+    void internalTopicsAreNotAutoCreatedButCanBeRestored() {
+        for (String name : List.of("__mqtt_state", "__mqtt_retained", "__mqtt.state", "__live.queries"))
+            refused(one.create(topic(name, -1, -1)), ErrorCode.INVALID_TOPIC_EXCEPTION, "reserved");
+        assertThat(one.create(topic("__mqtt_state", 1, 1)).get(0).why()).isNull();
+    }
+
+    @Test
     void reservedNamesAreForInternalTopics() {
         refused(one.create(topic("__consumer_offsets", 1, 1)), ErrorCode.POLICY_VIOLATION, "reserved");
         assertThat(one.create(new NewTopic("__consumer_offsets", 1, 1, List.of(), Map.of(), true))
