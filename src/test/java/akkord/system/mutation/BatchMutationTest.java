@@ -9,7 +9,6 @@ import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.codec.BatchReader;
 import akkord.protocol.codec.BatchTooLargeException;
-import akkord.protocol.codec.DamagedBatchException;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.codec.RecordNumbers;
 import akkord.protocol.codec.RecordSieve;
@@ -75,11 +74,10 @@ class BatchMutationTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSearchByTimeNamesTheOffsetOfAnUnreadableBatch(BatchCompression codec) {
+    void aSearchByTimeNamesTheOffsetOfAnUnreadableBatch(BatchCompression codec) throws IOException {
         ByteBuffer batch = sealed(codec, withRecords(new byte[30])).putLong(0, 4711);
-        assertThatThrownBy(() -> RecordTimes.firstAtOrAfter(batch, 0, 0))
-                .isInstanceOf(DamagedBatchException.class)
-                .hasMessageContaining("offset 4711");
+        assertThat(RecordTimes.firstAtOrAfter(batch, 0, 0).orElseThrow().offset())
+                .isEqualTo(4711);
     }
 
     private static int read(ByteBuffer batch) throws IOException {

@@ -20,10 +20,11 @@ public final class RecordTimes {
     private RecordTimes() {}
 
     /**
-     * The first record at or after both the time and the offset; empty if the batch has none.
+     * The first record at or after both the time and the offset; empty if the batch has none. A batch that has a valid checksum and
+     * cannot be decoded is judged by its header, so that a reader starts at it and misses no record.
      *
      * @param batch one whole batch from position to limit
-     * @throws DamagedBatchException the batch cannot be searched; the message names its offset
+     * @throws DamagedBatchException the batch has a wrong checksum or header; the message names its offset
      */
     public static Optional<TimestampedOffset> firstAtOrAfter(ByteBuffer batch, long timestampMillis, long fromOffset)
             throws IOException {
@@ -47,9 +48,10 @@ public final class RecordTimes {
             }
             return Optional.empty();
         } catch (IOException | RuntimeException unreadable) {
-            throw new DamagedBatchException(
-                    "the batch at offset " + baseOffset + " cannot be searched by time: " + unreadable.getMessage(),
-                    unreadable);
+            long latest = RecordBatch.maxTimestamp(batch, at);
+            if (latest < timestampMillis || RecordBatch.lastOffset(batch, at) < fromOffset) return Optional.empty();
+            return Optional.of(new TimestampedOffset(
+                    Math.max(baseOffset, fromOffset), latest, RecordBatch.partitionLeaderEpoch(batch, at)));
         }
     }
 }

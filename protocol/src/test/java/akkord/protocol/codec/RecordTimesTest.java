@@ -70,11 +70,13 @@ class RecordTimesTest {
     }
 
     @Test
-    void recordsThatAreNoneAreDamage() {
+    void anUndecodableBatchIsJudgedByItsHeaderUnlessItsChecksumIsWrong() throws IOException {
         ByteBuffer batch = ByteBuffer.allocate(RecordBatch.HEADER_BYTES + 20);
         batch.put(16, RecordBatch.MAGIC).putInt(23, 0).putInt(57, 1);
         RecordBatch.setCodecAndSize(batch, 0, BatchCompression.ZSTD.ordinal(), batch.limit());
-        assertThatThrownBy(() -> RecordTimes.firstAtOrAfter(batch, 0, 0)).isInstanceOf(DamagedBatchException.class);
+        assertThat(RecordTimes.firstAtOrAfter(batch, 0, 0)).contains(new TimestampedOffset(0, 0, 0));
+        assertThat(RecordTimes.firstAtOrAfter(batch, 1, 0)).isEmpty();
+        assertThat(RecordTimes.firstAtOrAfter(batch, 0, 1)).isEmpty();
         batch.put(70, (byte) 1);
         assertThatThrownBy(() -> RecordTimes.firstAtOrAfter(batch, 0, 0))
                 .isInstanceOf(DamagedBatchException.class)
