@@ -68,7 +68,7 @@ public final class BatchReader {
                         .flip();
         this.buffer = heap;
         this.bytes = heap.array();
-        this.decompressedBytesMax = decompressedBytesMax;
+        this.decompressedBytesMax = permit.readableBytesMax(decompressedBytesMax);
         this.filter = filter;
         this.permit = permit;
         this.start = heap.position();
@@ -133,6 +133,13 @@ public final class BatchReader {
     /** A part of the current record that can be kept: it is copied if it would keep a much larger decompressed batch in memory. */
     public ByteString detached(ByteString part) {
         return part.size() < decompressedBytes / 2 ? ByteString.copyFrom(part.asReadOnlyByteBuffer()) : part;
+    }
+
+    /** The current record in a form that can be kept: a copy, unless it is most of a large decompressed batch. */
+    public LogRecord detached(LogRecord record) {
+        boolean isMostOfBatch =
+                decompressedBytes > DecodingPermit.SMALL_BYTES_MAX && record.contentBytes() > decompressedBytes / 2;
+        return isMostOfBatch ? record : record.detached();
     }
 
     /** The offset after the batches read so far, including skipped ones; -1 before the first. */

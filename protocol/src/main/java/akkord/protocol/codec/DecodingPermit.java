@@ -53,6 +53,14 @@ public final class DecodingPermit implements AutoCloseable {
         return batches > 0 ? (int) Math.min(configured, HEAP_BYTES / 4 / batches) : configured;
     }
 
+    /**
+     * The largest batch that is decompressed for a reader. Its records keep it alive after the permit is closed, and each stage on
+     * their way to a client admits one record of any size, so the heap must have room for several such batches.
+     */
+    public int readableBytesMax(int configured) {
+        return batches > 0 ? Math.min(configured, SHARED_BYTES) : configured;
+    }
+
     /** A header takes two bytes in a batch and about 200 as objects, so one record's headers get a twentieth of the heap. */
     long headersMax() {
         return batches > 0 ? HEAP_BYTES / 4096 : Long.MAX_VALUE;

@@ -115,7 +115,7 @@ public final class Conditions {
         List<RecordHeader> all = batch.headers();
         for (RecordHeader wanted : headers) if (!isIn(all, wanted)) return null;
         if (!hasTexts && decoded != null && !areTextsInDecoded(decoded, itsKey, value, all)) return null;
-        return new LogRecord(batch.offset(), timestamp, itsKey, value, all).detached();
+        return batch.detached(new LogRecord(batch.offset(), timestamp, itsKey, value, all));
     }
 
     private boolean isKeyFit(@Nullable ByteString its) {

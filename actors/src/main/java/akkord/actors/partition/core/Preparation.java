@@ -78,14 +78,17 @@ public final class Preparation {
                                     + " bytes, uncompressed, is larger than max.message.bytes, which is "
                                     + maxMessageBytes,
                             List.of());
-                if (isQueue && plain.limit() > permit.batchBytesMax(readableBytesMax))
+                ByteBuffer batch = rewritten(batches, at, plain);
+                int deliverableBytes = permit.batchBytesMax(readableBytesMax);
+                if (RecordBatch.compressionCodec(batch, 0) != 0)
+                    deliverableBytes = permit.readableBytesMax(readableBytesMax);
+                if (isQueue && plain.limit() > deliverableBytes)
                     return refused(
                             ErrorCode.MESSAGE_TOO_LARGE,
                             "a queue cannot deliver a compressed batch of " + plain.limit() + " bytes; the limit is "
-                                    + permit.batchBytesMax(readableBytesMax)
-                                    + " (akkord.grpc.batch-decompressed-size-max, and a quarter of the heap)",
+                                    + deliverableBytes
+                                    + " (akkord.grpc.batch-decompressed-size-max, and an eighth of the heap)",
                             List.of());
-                ByteBuffer batch = rewritten(batches, at, plain);
                 if (rules.lacksMaxTimestamp(batch, 0)) RecordRules.addMaxTimestamp(batch, 0, plain, 0, plain.limit());
                 prepared.add(batch);
             }
