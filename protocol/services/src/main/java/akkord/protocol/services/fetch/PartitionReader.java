@@ -152,7 +152,7 @@ final class PartitionReader {
                 : find(log, from, below, records, bytesMax, atLeastOneBatch, reserve);
         long next = found.nextOffset;
         FetchPosition reached = from.at(next);
-        FetchPosition again = hasRecords(records) ? from : reached;
+        FetchPosition again = hasContent(records) ? from : reached;
         boolean isFull = log != null && next < below;
         boolean isNews = next != from.clientOffset() || reached.isAtEnd();
         return new PartitionRead(
@@ -183,21 +183,21 @@ final class PartitionReader {
                 // Compaction may leave nothing up to the end.
                 if (slice.length() == 0) return new DecodedRecords(0, atLeastOneBatch ? below : next);
                 DecodedRecords decoded = take(log, slice, from.at(next), below, records, bytesMax, reserve);
-                if (hasRecords(records))
+                if (hasContent(records))
                     return new DecodedRecords(Math.max(slice.length(), decoded.bytes), decoded.nextOffset);
                 next = decoded.nextOffset;
                 passed += slice.length();
             } catch (RemoteReadPendingException pending) {
                 // Keep the progress over skipped batches, whose chunks the cache may drop.
-                if (passed == 0 || hasRecords(records)) throw pending;
+                if (passed == 0 || hasContent(records)) throw pending;
                 break;
             }
         }
         return new DecodedRecords(0, next);
     }
 
-    private static boolean hasRecords(PartitionRecords.Builder records) {
-        return records.getRecordsCount() > 0 || records.hasBatches();
+    private static boolean hasContent(PartitionRecords.Builder records) {
+        return records.getRecordsCount() > 0 || records.hasBatches() || records.hasSkippedOffset();
     }
 
     /** Adds the slice's records from {@code from} on: as stored batches if the reader takes them, otherwise decoded. */
@@ -272,6 +272,7 @@ final class PartitionReader {
                     from.partition(),
                     reader.batchOffset(),
                     damaged.getMessage());
+            if (from.form().reportsSkipped()) records.setSkippedOffset(Math.max(offset, reader.batchOffset()));
         } catch (BatchTooLargeException tooLarge) {
             if (bytes > 0) return new DecodedRecords(bytes, next);
             if (!from.form().skipsTooLarge())
@@ -284,6 +285,7 @@ final class PartitionReader {
                     from.partition(),
                     reader.batchOffset(),
                     tooLarge.getMessage());
+            if (from.form().reportsSkipped()) records.setSkippedOffset(Math.max(offset, reader.batchOffset()));
         }
         return new DecodedRecords(bytes, Math.max(offset, Math.min(below, reader.nextOffset())));
     }

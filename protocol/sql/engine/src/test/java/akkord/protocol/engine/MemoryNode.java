@@ -59,6 +59,8 @@ final class MemoryNode {
     private final Map<String, List<FetchedRecord>> logs = new HashMap<>();
     private final Map<String, TopicState.Builder> states = new HashMap<>();
     private final Map<String, Long> starts = new HashMap<>();
+    /** In every topic, a fetch cannot decode the batch at this offset. */
+    long malformedOffset = -1;
     /** The Avro schema with the id 1; empty if the user may not read it. */
     String schema = "";
     /** The notices of the last statement. */
@@ -229,8 +231,16 @@ final class MemoryNode {
     private FetchResponse.Builder fetch(FetchRequest request) {
         FetchResponse.Builder response = FetchResponse.newBuilder();
         for (PartitionFetch from : request.getPartitionsList()) {
+            if (from.getStart().getOffset() == malformedOffset && request.getReportSkipped()) {
+                response.addPartitionsBuilder()
+                        .setTopic(from.getTopic())
+                        .setSkippedOffset(malformedOffset)
+                        .setNextOffset(malformedOffset + 1);
+                continue;
+            }
             List<FetchedRecord> records = log(from.getTopic()).stream()
                     .filter(record -> record.getOffset() >= from.getStart().getOffset())
+                    .takeWhile(record -> record.getOffset() != malformedOffset)
                     .limit(FETCH_RECORDS_MAX)
                     .toList();
             if (!records.isEmpty())

@@ -200,6 +200,19 @@ class NamedQueriesTest {
     }
 
     @Test
+    void aMalformedBatchIsSkippedAndCountedOnce() {
+        node.write("t", "a={'x':1}", "b={'x':2}", "c={'x':3}");
+        node.malformedOffset = 1;
+        NamedQuery query = new NamedQuery(node, "SELECT x FROM t");
+
+        query.run();
+        query.run();
+
+        assertThat(node.rows("SELECT _key FROM out")).containsExactly("a", "c");
+        assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(1);
+    }
+
+    @Test
     void aJoinForgetsARowWhoseTombstoneWasCompactedBeforeItWasRead() {
         node.topic("people").setCompactionLagMs(0).setDeleteRetentionMs(-1);
         node.write("people", "a={'name':'Ada'}");

@@ -11,6 +11,7 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
+import akkord.protocol.grpc.v1.SkippedBatches;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionView;
@@ -197,6 +198,21 @@ class FetchCallsTest extends DoorCalls {
         assertThat(fetch(from("garbled", 0, offset(2))).getPartitions(0).getRecordsCount())
                 .isEqualTo(1);
         assertThat(partition.damage).isEmpty();
+    }
+
+    @Test
+    void aSkippedBatchIsReportedAlsoAfterAWait() {
+        for (int i = 0; i < 2; i++) produce(one("reported", "v" + i));
+        door.node.partition("reported", 0).claimCodec(1, 1);
+        var answer = fetch(from("reported", 0, offset(1)).toBuilder()
+                        .setSkip(SkippedBatches.SKIPPED_BATCHES_MALFORMED)
+                        .setReportSkipped(true)
+                        .setMinBytes(1000)
+                        .setMaxWaitMs(100)
+                        .build())
+                .getPartitions(0);
+        assertThat(answer.getSkippedOffset()).isEqualTo(1);
+        assertThat(answer.getNextOffset()).isEqualTo(2);
     }
 
     @Test

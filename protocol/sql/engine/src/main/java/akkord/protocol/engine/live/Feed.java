@@ -1,6 +1,7 @@
 package akkord.protocol.engine.live;
 
 import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.grpc.engine.NodeCall;
 import akkord.protocol.grpc.engine.OffsetSpan;
 import akkord.protocol.grpc.engine.TopicState;
@@ -8,6 +9,7 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.SkippedBatches;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -38,6 +40,7 @@ final class Feed {
     private final List<Long> positions;
     private List<OffsetSpan> ends = List.of();
     private List<OffsetSpan> earlierEnds = List.of();
+    private Problems malformed;
     private long deleted;
     private int turn;
 
@@ -45,6 +48,7 @@ final class Feed {
         this.link = link;
         this.topic = topic;
         this.topicId = topicId;
+        this.malformed = new Problems(topic);
         this.positions = new ArrayList<>(positions);
     }
 
@@ -58,6 +62,13 @@ final class Feed {
         long offsets = deleted;
         deleted = 0;
         return offsets;
+    }
+
+    /** The batches that were skipped since the last call, because their producer wrote them undecodably. */
+    Problems takeMalformed() {
+        Problems taken = malformed;
+        malformed = new Problems(topic);
+        return taken;
     }
 
     /** For the records that a replay has not found again. Those before the log's start are already counted. */
@@ -146,7 +157,7 @@ final class Feed {
                         feed.topic + "/" + partition,
                         feed.from(partition, Start.newBuilder().setOffset(feed.positions.get(partition))),
                         (a, b) -> a.getStart().getOffset() < b.getStart().getOffset() ? a : b);
-        FetchRequest.Builder request = FetchRequest.newBuilder().setMaxBytes(1).setMaxWaitMs((int) millis);
+        FetchRequest.Builder request = request().setMaxBytes(1).setMaxWaitMs((int) millis);
         partitions.values().forEach(request::addPartitions);
         BUSY_QUERIES.decrementAndGet();
         try {
@@ -161,7 +172,7 @@ final class Feed {
     /** Moves each position back to the first record with this timestamp or a later one. */
     void rewindTo(long timestampMillis) {
         for (int partition = 0; partition < positions.size(); partition++) {
-            FetchRequest.Builder request = FetchRequest.newBuilder()
+            FetchRequest.Builder request = request()
                     .setMaxBytes(1)
                     .setUntilEnd(true)
                     .setExactEnd(true)
@@ -179,7 +190,7 @@ final class Feed {
         long share = Runtime.getRuntime().maxMemory() / 32 / Math.max(1, BUSY_QUERIES.get());
         int bytes = (int) Math.max(BATCH_BYTES_MIN, Math.min(BATCH_BYTES, share));
         FetchRequest.Builder request =
-                FetchRequest.newBuilder().setMaxBytes(bytes).setMinBytes(bytes).setMaxWaitMs(waitMillis);
+                request().setMaxBytes(bytes).setMinBytes(bytes).setMaxWaitMs(waitMillis);
         int first = turn = (turn + 1) % positions.size();
         IntStream.range(0, positions.size())
                 .mapToObj(step -> (first + step) % positions.size())
@@ -205,8 +216,16 @@ final class Feed {
         return batch;
     }
 
+    private static FetchRequest.Builder request() {
+        return FetchRequest.newBuilder()
+                .setSkip(SkippedBatches.SKIPPED_BATCHES_MALFORMED)
+                .setReportSkipped(true);
+    }
+
     private void take(PartitionRecords answer, long limit, List<PartitionRecords> batch) {
         positions.set(answer.getPartition(), Math.min(limit, answer.getNextOffset()));
+        if (answer.hasSkippedOffset() && answer.getSkippedOffset() < limit)
+            malformed.add(Problems.MALFORMED_BATCH, answer.getPartition(), answer.getSkippedOffset());
         PartitionRecords wanted = answer.getNextOffset() <= limit
                 ? answer
                 : answer.toBuilder()

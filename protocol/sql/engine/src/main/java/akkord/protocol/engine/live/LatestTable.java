@@ -91,6 +91,7 @@ final class LatestTable {
                 });
             if (unapplied > CHANGES_MAX) apply();
         }
+        counts.addAll(feed.takeMalformed());
         boolean mayLackTombstones = feed.takeDeleted() > 0
                 || (hasGaps && System.currentTimeMillis() - caughtUpMillis > topic.deleteRetentionMillis());
         caughtUpMillis = started;

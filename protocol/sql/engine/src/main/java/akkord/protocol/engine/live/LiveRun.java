@@ -248,6 +248,8 @@ final class LiveRun {
                     plan.result.bisect(
                             batch, part -> take(part, Optional.empty()), (partition, record, reason) -> refreshIfDue());
             }
+            // The checkpoint has counted these.
+            feed.takeMalformed();
             progress.ifPresent(windows -> feed.countMissing(position.getReplayRecords() - windows.replayRecords()));
         }
 
@@ -267,6 +269,7 @@ final class LiveRun {
                 output.windows(found);
             }));
             found.add("been deleted or compacted away while the query still needed them", feed.takeDeleted());
+            found.addAll(feed.takeMalformed());
             count(found);
             long late = position.getLate();
             position.clearReadBelow()

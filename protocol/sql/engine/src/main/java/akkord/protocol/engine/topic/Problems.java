@@ -9,6 +9,8 @@ import java.util.Map;
 /** Counts the records of one topic that could not be read as they are, by what was wrong. Any thread. */
 public final class Problems {
 
+    public static final String MALFORMED_BATCH = "a malformed batch, which was skipped and counts as one record";
+
     private static final class Count {
         long records;
         String first = "";

@@ -133,7 +133,7 @@ final class QueryCursor implements RecordCursor {
         for (QueryProgress step : response.getProgressList()) {
             if (step.hasError()) throw SessionLink.failure(step.getError());
             problems.add(
-                    "a malformed batch, which was skipped and counts as one record",
+                    Problems.MALFORMED_BATCH,
                     step.getUnreadableBatches(),
                     step.getPartition(),
                     step.getUnreadableOffset());
