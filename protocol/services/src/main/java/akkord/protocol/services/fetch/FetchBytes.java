@@ -43,6 +43,11 @@ public final class FetchBytes {
         return Math.max(BATCH_BYTES, bytes) / (RECORD_BYTES / 2);
     }
 
+    /** What to reserve before a large batch is decompressed: also the copies that its records get on their way to the client. */
+    static int ofLargeBatch(int storedBytes, int decompressedBytes) {
+        return (int) Math.min(Integer.MAX_VALUE, storedBytes + (long) COPIES * decompressedBytes);
+    }
+
     /** The memory that a decoded response takes. */
     public static long weight(FetchResponse response) {
         long weight = response.getSerializedSize();

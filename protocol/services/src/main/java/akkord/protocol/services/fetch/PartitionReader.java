@@ -242,7 +242,8 @@ final class PartitionReader {
             BatchReader.Filter filter,
             IntConsumer reserve)
             throws IOException {
-        DecodingPermit permit = DecodingPermit.open(decompressed -> reserve.accept(slice.length() + decompressed));
+        DecodingPermit permit = DecodingPermit.open(
+                decompressed -> reserve.accept(FetchBytes.ofLargeBatch(slice.length(), decompressed)));
         BatchReader reader = new BatchReader(batches, decompressedBytesMax, filter, permit);
         long answerMax = 2L * Math.max(1, bytesMax);
         int recordsLeft = FetchBytes.recordsMax(bytesMax);

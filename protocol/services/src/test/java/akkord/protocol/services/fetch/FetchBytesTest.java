@@ -3,6 +3,7 @@ package akkord.protocol.services.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.MemoryLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -13,6 +14,20 @@ class FetchBytesTest {
     private static final int LEAST = 10;
 
     private final FetchBytes bytes = new FetchBytes(1_000, LEAST, MemoryBudget.unlimited());
+
+    @Test
+    void theDefaultHeapAdmitsOneFetchOfTheLargestBatchAtATime() {
+        MemoryLimits limits = new MemoryLimits(MemoryLimits.ofHeap(320 << 20), 1, 1, 1);
+        FetchBytes fetches = new FetchBytes(1 << 20, 1, new MemoryBudget(limits, Runnable::run, System::nanoTime));
+        int needed = FetchBytes.ofLargeBatch(1000, 32 << 20);
+        FetchBytes.Share first = fetches.share();
+        first.extend(needed);
+
+        var second = fetches.share().reserve(1, needed).toCompletableFuture();
+        assertThat(second).isNotDone();
+        first.end();
+        assertThat(second).isCompleted();
+    }
 
     @Test
     void eachGetsWhatItAsksForUpToHalfOfWhatIsLeftAndNeverLessThanTheLeast() {
