@@ -50,7 +50,7 @@ final class Questions {
                             "extract(second FROM <time>)",
                             "extract(epoch FROM <time>)",
                             "<int>::float / 3",
-                            "t.price::int")),
+                            "t.price::float8::int")),
             Map.entry(
                     "text",
                     List.of(

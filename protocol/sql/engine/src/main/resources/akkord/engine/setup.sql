@@ -40,6 +40,17 @@ CREATE MACRO pg_json_each(document) AS TABLE SELECT * REPLACE (
     coalesce(pg_json_member(document, key), pg_json_member(document, TRY_CAST(key AS BIGINT)), value) AS value) FROM json_each(document);
 CREATE MACRO div(dividend, divisor) AS CAST(trunc(dividend / divisor) AS BIGINT);
 
+-- JsonArithmetic calls these.
+CREATE MACRO pg_decimal_operation(a, b, operation, counter) AS
+    CAST(akkord_decimal(CAST(a AS VARCHAR) || (' ' || operation || ' ') || CAST(b AS VARCHAR), counter) AS DOUBLE);
+-- DuckDB takes doubles also for the remainder of wide decimals.
+CREATE MACRO pg_decimal_remainder(a, b, operation, counter) AS coalesce(
+    CASE WHEN typeof(a % b) = 'DOUBLE' THEN cast_to_type(pg_decimal_operation(a, b, '%', counter), a % b) END, a % b);
+CREATE MACRO pg_decimal_widened(number, other) AS number + cast_to_type(0, other);
+CREATE MACRO pg_decimal_whole(number) AS round(number);
+CREATE MACRO pg_decimal_digits(number) AS akkord_plain_number(CAST(number AS VARCHAR), '');
+CREATE MACRO pg_decimal_double(number) AS CAST(CAST(number AS VARCHAR) AS DOUBLE);
+
 -- Each postgres_NAME_N replaces the calls of NAME with N arguments, which DuckDB would answer otherwise than PostgreSQL.
 CREATE MACRO pg_substring(text, start, count) AS CASE WHEN count < 0 THEN error('negative substring length not allowed')
     WHEN start + count IS NOT NULL THEN substring(text, greatest(start, 1), greatest(0, count + least(CAST(start AS BIGINT) - 1, 0))) END;

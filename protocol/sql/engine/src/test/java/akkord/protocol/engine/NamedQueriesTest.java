@@ -54,6 +54,38 @@ class NamedQueriesTest {
     }
 
     @Test
+    void aSkippedLatestRecordCountsAsUnreadableOnce() {
+        node.write("t", "a={'n':2}", "b={'n':0}");
+        NamedQuery query = new NamedQuery(node, "SELECT _key, 6 / n AS share FROM latest.t");
+        query.run();
+        query.run(() -> node.write("t", "c={'n':0}"));
+
+        assertThat(node.rows("SELECT share FROM out")).containsExactly("3");
+        assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(2);
+    }
+
+    @Test
+    void totalsOfDecimalArithmeticSurviveAWiderColumnAndARestart() {
+        node.write("t", "{'g':'a','n':3}");
+        NamedQuery query = new NamedQuery(
+                node, "SELECT g, max(n * 0.1) AS top, sum(round(n % 7, 1)::int) AS total FROM t GROUP BY g");
+        query.run(() -> node.write("t", "{'g':'a','n':2.5}"));
+        query.run(() -> node.write("t", "{'g':'a','n':3}"));
+
+        assertThat(node.rows("SELECT top, total FROM out")).containsExactly("0.3|9");
+    }
+
+    @Test
+    void aQueryOfAnEarlierReleaseKeepsBinaryArithmetic() {
+        node.write("t", "{'a':0.1,'b':2.5}");
+        NamedQuery query = new NamedQuery(node, "SELECT a * 3 AS x, b::int AS y FROM t");
+        query.statement.getTargetBuilder().setKeepsOldResults(true);
+        query.run();
+
+        assertThat(node.rows("SELECT x, y FROM out")).containsExactly("0.30000000000000004|2");
+    }
+
+    @Test
     void tableRowsAreRewrittenWhenAColumnIsRenamed() {
         node.write("t", "{'g':'a','n':1}");
         NamedQuery query = new NamedQuery(node, "SELECT g, sum(n) FROM t GROUP BY g");

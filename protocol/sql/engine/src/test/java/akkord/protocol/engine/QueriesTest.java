@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.grpc.v1.NewRecord;
 import com.google.protobuf.ByteString;
+import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Queries of records at rest. */
@@ -16,6 +19,75 @@ class QueriesTest {
 
     QueriesTest() {
         node.write("orders", "a={'n':5,'items':[{'sku':'x'},{'sku':'y'}]}", "b={'n':8,'items':[]}");
+    }
+
+    @Test
+    void aRecordHasTheSameResultsAloneAndBesideOtherRecords() {
+        String[] expressions =
+                ("a + b; a - b; a * b; a % b; mod(a, b); a / b; div(a, b); a * 0.1; a * 1.19 - b; -a + 0.7;"
+                                + "a::int; (a * 0.5)::bigint; (a / 2)::int; a::numeric; a::numeric(12, 2); a::numeric(38, 20); a::float8;"
+                                + "round(a); round(a, 2); round(a, -1); trunc(a, 2); floor(a * 100); ceil(b * 10); sqrt(abs(a)); a ^ 2;"
+                                + "(a + b = 0.3)::int; (a + b) / 3 + 0.1; abs(a) + greatest(a, b); coalesce(a, 0) * 3; nullif(a, 0) + _offset;"
+                                + "CASE WHEN b > 0 THEN a END * 1.1; (SELECT a + 0.1) + b; max(a) OVER (PARTITION BY _key) * 3;"
+                                + "least(a, 0.12345); CASE WHEN b > 0 THEN a ELSE b END; coalesce(a, b); (a > b)::int;"
+                                + "length((a + b)::text); a * length('abc'); a * 3::bigint")
+                        .split(";", -1);
+        List<String> pairs =
+                new ArrayList<>(List.of("0.1,'b':0.2", "2.5,'b':3", "3,'b':7", "1.005,'b':0.1", "-0.29,'b':0.7"));
+        Random random = new Random(1);
+        for (int i = 0; i < 3; i++)
+            pairs.add(BigDecimal.valueOf(random.nextInt(99_999), i) + ",'b':"
+                    + BigDecimal.valueOf(1 + random.nextInt(999), i));
+        String query = "SELECT " + String.join(",", expressions) + " FROM t WHERE _key = 'own'";
+        for (String pair : pairs) {
+            String[] alone = {};
+            for (String other : List.of("null", "0.5", "9007199254740993", "1234567.12345678901234", "1e300")) {
+                MemoryNode beside = new MemoryNode();
+                beside.write("t", "own={'a':" + pair + "}", "other={'a':" + other + ",'b':" + other + "}");
+                String[] results = beside.rows(query).get(0).split("\\|", -1);
+                if (alone.length == 0) alone = results;
+                for (int i = 0; i < expressions.length; i++)
+                    assertThat(new BigDecimal(results[i]))
+                            .as("%s of 'a':%s beside %s", expressions[i], pair, other)
+                            .isEqualByComparingTo(alone[i]);
+                assertThat(beside.notices).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void aResultWithMoreDigitsThanItsTypeHoldsGetsANotice() {
+        node.write("t", "{'n':94906267}");
+        assertThat(node.rows("SELECT n * n FROM t")).containsExactly("9007199515875289");
+        assertThat(node.notices).isEmpty();
+
+        node.write("t", "{'n':0.5}");
+
+        assertThat(node.rows("SELECT n * n FROM t")).containsExactly("9.007199515875288e+15", "0.25");
+        assertThat(node.notices).singleElement().asString().contains("is rounded");
+    }
+
+    @Test
+    void decimalArithmeticKeepsTypesAndWorksInEveryClause() {
+        node.write("t", "{'p':2.5,'tiny':0.1,'huge':1e150}");
+        assertThat(
+                        node.rows(
+                                "SELECT p * 3, typeof(p * 3), huge * huge, p * interval '2 s', p + NULL, tiny::float8 * 3 FROM t"))
+                .containsExactly("7.5|DOUBLE|1e+300|00:00:05|null|0.30000000000000004");
+        assertThat(
+                        node.rows(
+                                "SELECT p::int AS p, (tiny * 3) + 1, sum(tiny) * 3 FROM t GROUP BY p::int, tiny * 3 HAVING tiny * 3 = 0.3 ORDER BY p::int"))
+                .containsExactly("3|1.3|0.3");
+        assertThat(node.rows("SELECT p - p FROM (SELECT * REPLACE (to_timestamp(p) AS p) FROM t)"))
+                .containsExactly("00:00:00");
+        assertThat(node.rows("SELECT x * 3 - (SELECT min(tiny) FROM t) FROM (SELECT * EXCLUDE (p) FROM t) s(x)"))
+                .containsExactly("0.2");
+        assertThat(node.rows("SELECT tiny" + " + tiny".repeat(29) + " FROM t")).containsExactly("3");
+        assertThat(
+                        node.rows(
+                                "SELECT (SELECT p + 1 FROM (VALUES (date '2026-01-01')) v(p)), list_transform([date '2026-01-01'], lambda p: p + 1) FROM t"))
+                .containsExactly("2026-01-02|{2026-01-02}");
+        assertThatThrownBy(() -> node.rows("SELECT p % 0 FROM t")).hasMessageContaining("by zero");
     }
 
     @Test

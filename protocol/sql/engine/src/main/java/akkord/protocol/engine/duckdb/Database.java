@@ -52,6 +52,10 @@ public final class Database {
         });
         define("akkord_json_elements", (json, unused) -> JsonText.elements(json));
         define("akkord_array_text", (json, unused) -> ResultType.of("VARCHAR[]").text(json));
+        define(
+                "akkord_decimal",
+                (operation, handle) -> Decimals.compute(operation, () -> scans.count(Long.parseLong(handle), 0)));
+        define("akkord_plain_number", (number, unused) -> Decimals.plain(number));
         define("akkord_rounded", (number, handle) -> {
             scans.count(Long.parseLong(handle), 0);
             return number;

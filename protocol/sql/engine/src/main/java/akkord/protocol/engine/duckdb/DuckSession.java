@@ -77,6 +77,11 @@ public final class DuckSession implements AutoCloseable {
     /** One for all casts, so that an expression stays equal to its repetition in GROUP BY. */
     private String roundingCounter = "";
 
+    private String inexactCounter = "";
+    private volatile boolean isInexact;
+    /** A live query would otherwise repeat the notice at each step. */
+    private boolean isInexactReported;
+
     private DuckSession(Connection connection, ScanFunction scans, Set<String> macros, Runnable checkNotCancelled) {
         this.connection = connection;
         this.scans = scans;
@@ -125,21 +130,37 @@ public final class DuckSession implements AutoCloseable {
 
     /** Returns the literal by which the macro {@code pg_count_rounded} counts for {@link #takeNotices}. */
     public String roundingCounter() {
-        if (roundingCounter.isEmpty()) {
-            long handle = scans.register(rounded::incrementAndGet);
-            handles.add(handle);
-            roundingCounter = "'" + handle + "'";
-        }
+        if (roundingCounter.isEmpty()) roundingCounter = counter(rounded::incrementAndGet);
         return roundingCounter;
+    }
+
+    /** Returns the literal by which the macro {@code pg_decimal_operation} reports a rounded result for {@link #takeNotices}. */
+    public String inexactCounter() {
+        if (inexactCounter.isEmpty()) inexactCounter = counter(() -> isInexact = true);
+        return inexactCounter;
+    }
+
+    private String counter(Runnable count) {
+        long handle = scans.register(count);
+        handles.add(handle);
+        return "'" + handle + "'";
     }
 
     /** About the expressions that were evaluated since the last call. */
     public List<SqlNotice> takeNotices() {
-        if (rounded.getAndSet(0) == 0) return List.of();
-        return List.of(SqlNotice.newBuilder()
-                .setMessage("a cast to numeric has rounded values to " + ResultType.BARE_NUMERIC_SCALE
-                        + " digits after the point; name a scale to keep more, as in numeric(38, 18)")
-                .build());
+        List<String> messages = new ArrayList<>();
+        if (rounded.getAndSet(0) > 0)
+            messages.add("a cast to numeric has rounded values to " + ResultType.BARE_NUMERIC_SCALE
+                    + " digits after the point; name a scale to keep more, as in numeric(38, 18)");
+        if (isInexact && !isInexactReported) {
+            isInexactReported = true;
+            messages.add(
+                    "a result computed from JSON numbers has more digits than double precision holds, and is rounded;"
+                            + " cast the fields to numeric to keep more digits, or to float8 to accept the rounding");
+        }
+        return messages.stream()
+                .map(message -> SqlNotice.newBuilder().setMessage(message).build())
+                .toList();
     }
 
     /** Returns the number of rows that it changed, if it is an INSERT or DELETE. */

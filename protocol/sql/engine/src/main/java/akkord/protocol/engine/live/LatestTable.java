@@ -69,7 +69,7 @@ final class LatestTable {
     }
 
     /** Reads all that is committed now, and waits for leaders if it must. Returns whether the table may have changed. */
-    boolean catchUp(ResultTable result, Problems counts, Skipped skipped) {
+    boolean catchUp(ResultTable result, Problems counts, ResultTable.Culprits skipped) {
         long started = System.currentTimeMillis();
         while (!feed.refresh()) continue;
         boolean hasChanged = !isLoaded;
@@ -83,7 +83,7 @@ final class LatestTable {
                             .sum();
             if (!records.isEmpty())
                 result.bisect(records, part -> counts.addAll(add(part)), (partition, record, reason) -> {
-                    skipped.add(counts, partition, record, reason);
+                    skipped.found(partition, record, reason);
                     add(List.of(PartitionRecords.newBuilder()
                             .setPartition(partition)
                             .addRecords(record.toBuilder().clearValue())

@@ -53,6 +53,9 @@ final class LiveRun {
     /** The state after the last whole step. */
     private final LiveCheckpoint.Builder checkpoint;
 
+    /** Enters the checkpoint together with the position after these records. */
+    private long skippedInLatest;
+
     private LiveCheckpoint sent;
     private Set<String> failingGroups = Set.of();
     private boolean isTableStale = true;
@@ -136,9 +139,19 @@ final class LiveRun {
     private void catchUpLatest() {
         for (LatestTable table : plan.latest) {
             Problems found = new Problems(table.topic().name());
-            isTableStale |= table.catchUp(plan.result, found, skipped);
+            isTableStale |= table.catchUp(plan.result, found, (partition, record, reason) -> {
+                skipped.add(found, partition, record, reason);
+                if (isNewInSource(table, partition, record.getOffset())) skippedInLatest++;
+            });
             remark(found);
         }
+    }
+
+    /** Each start reads the latest values again, and the checkpoint has a position only for the query's source. */
+    private boolean isNewInSource(LatestTable table, int partition, long offset) {
+        return readers.isEmpty()
+                && table.equals(plan.latest.get(0))
+                && (partition >= checkpoint.getReadBelowCount() || offset >= checkpoint.getReadBelow(partition));
     }
 
     /** A table's checkpoint is sent only here, since it must follow the totals that it belongs to. */
@@ -149,8 +162,10 @@ final class LiveRun {
         catchUpLatest();
         if (readers.isEmpty())
             checkpoint
+                    .setUnreadable(checkpoint.getUnreadable() + skippedInLatest)
                     .clearReadBelow()
                     .addAllReadBelow(plan.latest.get(0).feed().positions());
+        skippedInLatest = 0;
         if (isTableStale) {
             long started = System.nanoTime();
             Problems found = new Problems(checkpoint.getTopic());

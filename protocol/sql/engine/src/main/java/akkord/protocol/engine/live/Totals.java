@@ -1,6 +1,7 @@
 package akkord.protocol.engine.live;
 
 import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.plan.JsonArithmetic;
 import akkord.protocol.grpc.v1.NewRecord;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -41,7 +42,7 @@ final class Totals {
 
     /** Equal for two queries that can share their totals. Numbers may widen. */
     String shape() {
-        return partials.ofGroups("FROM t")
+        return JsonArithmetic.withoutRewrites(duck, partials.ofGroups("FROM t"))
                 + columns.stream()
                         .map(column -> column.type().replaceAll("BIGINT|HUGEINT|DOUBLE|DECIMAL\\(.*?\\)", "NUMBER"))
                         .toList();

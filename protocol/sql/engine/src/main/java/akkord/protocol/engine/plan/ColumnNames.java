@@ -3,6 +3,7 @@ package akkord.protocol.engine.plan;
 import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.plan.JsonArithmetic.Representation;
 import akkord.protocol.engine.topic.RecordColumn;
 import akkord.protocol.engine.topic.TopicTable;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -60,16 +61,30 @@ final class ColumnNames {
             "quantile_disc");
 
     /** @param column the name by which DuckDB knows it */
-    private record Column(String table, String name, String column, boolean isJsonNumber) {}
+    private record Column(
+            String table, String name, String column, boolean isJsonNumber, Representation representation) {
+        static Column unknown(String table, String name) {
+            return new Column(table, name, name, false, Representation.OTHER);
+        }
+
+        Column withUnknownType() {
+            return new Column(table, name, column, isJsonNumber, Representation.OTHER);
+        }
+    }
 
     private final DuckSession duck;
     private final Map<JsonNode, TopicTable> topics;
     private final Set<JsonNode> jsonNumbers = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
+    private final JsonArithmetic arithmetic;
+    private final boolean computesDecimals;
     private final boolean keepsFractions;
     private boolean hasDivision;
 
-    private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics, boolean keepsFractions) {
+    private ColumnNames(
+            DuckSession duck, Map<JsonNode, TopicTable> topics, boolean keepsFractions, boolean computesDecimals) {
+        arithmetic = new JsonArithmetic(duck);
+        this.computesDecimals = computesDecimals;
         this.keepsFractions = keepsFractions;
         this.duck = duck;
         this.topics = topics;
@@ -80,10 +95,15 @@ final class ColumnNames {
      *
      * @param topics by the identity of their {@link TableReference#node}, which is not yet replaced
      * @param keepsFractions false divides a column of whole numbers as integers
+     * @param computesDecimals false leaves other arithmetic to the column's type
      */
     static boolean resolve(
-            DuckSession duck, ObjectNode query, Map<JsonNode, TopicTable> topics, boolean keepsFractions) {
-        ColumnNames names = new ColumnNames(duck, topics, keepsFractions);
+            DuckSession duck,
+            ObjectNode query,
+            Map<JsonNode, TopicTable> topics,
+            boolean keepsFractions,
+            boolean computesDecimals) {
+        ColumnNames names = new ColumnNames(duck, topics, keepsFractions, computesDecimals);
         if (!topics.isEmpty()) names.query(query, List.of(), Map.of());
         return names.hasDivision;
     }
@@ -103,22 +123,39 @@ final class ColumnNames {
             String alias = item.path("alias").asText();
             Optional<Column> source = find(item, scopes);
             expression(item, scopes, ctes);
-            String table = item.path("relation_name").asText();
-            if (Trees.is(item, "STAR"))
-                from.stream()
-                        .filter(column -> table.isEmpty() || table.equalsIgnoreCase(column.table()))
-                        .forEach(result::add);
+            if (Trees.is(item, "STAR")) result.addAll(star(item, from));
             else
                 result.add(
                         alias.isEmpty() && source.isPresent()
                                 ? source.get()
-                                : new Column("", alias, alias, jsonNumbers.contains(item)));
+                                : new Column("", alias, alias, jsonNumbers.contains(item), arithmetic.of(item)));
         }
         for (var clause : query.properties())
-            if (!Set.of("cte_map", "from_table", "select_list").contains(clause.getKey()))
-                expression(
-                        clause.getValue(), clause.getKey().equals("modifiers") ? within(result, scopes) : scopes, ctes);
+            if (!Set.of("cte_map", "from_table", "select_list", "modifiers").contains(clause.getKey()))
+                expression(clause.getValue(), scopes, ctes);
+        modifier(query.path("modifiers"), result, scopes, ctes);
         return result;
+    }
+
+    /** In ORDER BY and DISTINCT ON, a result column comes first only for a name that stands alone. */
+    private void modifier(
+            JsonNode node, List<Column> result, List<List<Column>> scopes, Map<String, List<Column>> ctes) {
+        if (node.has("class")) expression(node, Trees.is(node, "COLUMN_REF") ? within(result, scopes) : scopes, ctes);
+        else for (JsonNode child : node) modifier(child, result, scopes, ctes);
+    }
+
+    private static List<Column> star(JsonNode star, List<Column> from) {
+        String table = star.path("relation_name").asText();
+        List<String> excluded = new ArrayList<>();
+        Trees.texts(star.path("exclude_list"), excluded);
+        boolean keepsTypes = star.path("replace_list").isEmpty()
+                && star.path("rename_list").isEmpty()
+                && !star.path("columns").asBoolean();
+        return from.stream()
+                .filter(column -> table.isEmpty() || table.equalsIgnoreCase(column.table()))
+                .filter(column -> excluded.stream().noneMatch(column.column()::equalsIgnoreCase))
+                .map(column -> keepsTypes ? column : column.withUnknownType())
+                .toList();
     }
 
     private List<Column> union(JsonNode query, List<List<Column>> outer, Map<String, List<Column>> ctes) {
@@ -126,11 +163,18 @@ final class ColumnNames {
         for (JsonNode branch : Trees.branches(query)) {
             List<Column> columns = query(branch, outer, ctes);
             if (result.isEmpty()) result.addAll(columns);
-            for (int i = 0; i < Math.min(columns.size(), result.size()); i++)
-                if (columns.get(i).isJsonNumber())
-                    result.set(
-                            i,
-                            new Column("", result.get(i).name(), result.get(i).column(), true));
+            for (int i = 0; i < Math.min(columns.size(), result.size()); i++) {
+                Column first = result.get(i);
+                Column next = columns.get(i);
+                result.set(
+                        i,
+                        new Column(
+                                "",
+                                first.name(),
+                                first.column(),
+                                first.isJsonNumber() || next.isJsonNumber(),
+                                first.representation().and(next.representation())));
+            }
         }
         return result;
     }
@@ -149,7 +193,14 @@ final class ColumnNames {
         if (topic != null) {
             name = topic.topic().substring(topic.topic().lastIndexOf('.') + 1);
             for (RecordColumn column : RecordColumn.values())
-                columns.add(new Column("", column.columnName(), column.columnName(), false));
+                columns.add(new Column(
+                        "",
+                        column.columnName(),
+                        column.columnName(),
+                        false,
+                        column == RecordColumn.PARTITION || column == RecordColumn.OFFSET
+                                ? Representation.EXACT
+                                : Representation.OTHER));
             int at = 0;
             for (TopicTable.Field field : topic.fields())
                 columns.add(
@@ -158,20 +209,35 @@ final class ColumnNames {
                                 "",
                                 RecordColumn.isNamed(field.name()) ? field.column() : field.name(),
                                 field.column(),
-                                field.isJsonNumber()));
+                                field.isJsonNumber(),
+                                Representation.of(field)));
         } else if (table.has("subquery")) columns = query(table.at("/subquery/node"), outer, ctes);
+        else if (Trees.functionName(table.path("function")).matches(".*json_(each|tree)"))
+            columns = Stream.of("key", "value", "type", "atom", "id", "parent", "fullkey", "path")
+                    .map(column -> Column.unknown("", column))
+                    .toList();
         else columns = ctes.getOrDefault(name.toLowerCase(Locale.ROOT), List.of());
         columns = renamed(columns, alias.isEmpty() ? name : alias, table.path("column_name_alias"));
         int argument = 0;
         // A window's first argument is its topic.
         for (JsonNode child : table.at("/function/children"))
-            if (topic == null || argument++ > 0) expression(child, within(columns, outer), ctes);
+            if (topic == null || argument++ > 0)
+                expression(child, topic == null ? outer : within(columns, outer), ctes);
         return columns;
     }
 
     private void expression(JsonNode node, List<List<Column>> scopes, Map<String, List<Column>> ctes) {
         if (Trees.isQuery(node)) {
-            if (query(node, scopes, ctes).stream().anyMatch(Column::isJsonNumber)) jsonNumbers.add(node);
+            List<Column> columns = query(node, scopes, ctes);
+            if (columns.size() == 1) arithmetic.set(node, columns.get(0).representation());
+            if (columns.stream().anyMatch(Column::isJsonNumber)) jsonNumbers.add(node);
+            return;
+        }
+        if (Trees.is(node, "LAMBDA")) {
+            List<Column> parameters = Trees.all(node.path("lhs"), part -> Trees.is(part, "COLUMN_REF")).stream()
+                    .map(parameter -> Column.unknown("", Trees.columnName(parameter)))
+                    .toList();
+            expression(node.path("expr"), within(parameters, scopes), ctes);
             return;
         }
         for (JsonNode child : node) expression(child, scopes, ctes);
@@ -183,6 +249,8 @@ final class ColumnNames {
                     .set(Trees.columnPath(node).size() - 1, column.get().column());
         if (column.map(Column::isJsonNumber).orElse(false)
                 || operands(node).stream().anyMatch(jsonNumbers::contains)) jsonNumbers.add(node);
+        column.ifPresent(found -> arithmetic.set(node, found.representation()));
+        if (computesDecimals) arithmetic.rewrite(expression);
         if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node))) {
             hasDivision = true;
             if (keepsFractions) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
@@ -233,8 +301,14 @@ final class ColumnNames {
         for (Column column : columns) {
             JsonNode alias = aliases.path(renamed.size());
             renamed.add(new Column(
-                    table, alias.asText(column.name()), alias.asText(column.column()), column.isJsonNumber()));
+                    table,
+                    alias.asText(column.name()),
+                    alias.asText(column.column()),
+                    column.isJsonNumber(),
+                    column.representation()));
         }
+        while (renamed.size() < aliases.size())
+            renamed.add(Column.unknown(table, aliases.path(renamed.size()).asText()));
         return renamed;
     }
 

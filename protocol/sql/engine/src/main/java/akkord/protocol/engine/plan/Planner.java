@@ -140,7 +140,7 @@ public final class Planner {
 
     /** Makes the query's column references name their topics' fields. */
     public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) {
-        hasDivision = ColumnNames.resolve(duck, query, tables, !keepsOldResults && !needsIntegers);
+        hasDivision = ColumnNames.resolve(duck, query, tables, !keepsOldResults && !needsIntegers, !keepsOldResults);
     }
 
     /** Returns the warnings about how the statement has read its topics so far. */

@@ -1,0 +1,77 @@
+package akkord.protocol.engine.duckdb;
+
+import com.fasterxml.jackson.core.io.NumberOutput;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
+
+/** Decimal arithmetic on the texts of numbers. Unlike DuckDB's decimals, it has the whole range of a double. */
+final class Decimals {
+    /** No double has a digit further from the point. */
+    private static final int SCALE_MAX = 400;
+
+    private Decimals() {}
+
+    /**
+     * Returns the double that is nearest to the exact result, or null for a remainder that is not defined.
+     *
+     * @param operation such as {@code 0.1 + 0.2} or {@code 1.005 round 2}
+     * @param onRounded called if that double has other digits than the exact result
+     */
+    static @Nullable String compute(String operation, Runnable onRounded) {
+        String[] parts = operation.split(" ", 3);
+        if (!isFinite(parts[0]) || !isFinite(parts[2]))
+            return computeNotFinite(toDouble(parts[0]), parts[1], toDouble(parts[2]));
+        BigDecimal left = parse(parts[0]);
+        BigDecimal right = parse(parts[2]);
+        if (parts[1].equals("%") && right.signum() == 0) return null;
+        BigDecimal exact =
+                switch (parts[1]) {
+                    case "+" -> left.add(right);
+                    case "-" -> left.subtract(right);
+                    case "*" -> left.multiply(right);
+                    case "%" -> left.remainder(right);
+                    case "round" -> left.setScale(scale(right), RoundingMode.HALF_UP);
+                    case "trunc" -> left.setScale(scale(right), RoundingMode.DOWN);
+                    default -> throw new IllegalArgumentException("unknown operator " + parts[1]);
+                };
+        String nearest = NumberOutput.toString(exact.doubleValue(), true);
+        if (!isFinite(nearest) || new BigDecimal(nearest).compareTo(exact) != 0) onRounded.run();
+        return nearest;
+    }
+
+    /** Returns the number without an exponent. */
+    static String plain(String number) {
+        return isFinite(number) ? parse(number).toPlainString() : number;
+    }
+
+    private static @Nullable String computeNotFinite(double left, String operator, double right) {
+        return switch (operator) {
+            case "+" -> Double.toString(left + right);
+            case "-" -> Double.toString(left - right);
+            case "*" -> Double.toString(left * right);
+            case "%" -> null;
+            default -> Double.toString(left);
+        };
+    }
+
+    private static BigDecimal parse(String text) {
+        if (text.length() <= SCALE_MAX) {
+            BigDecimal number = new BigDecimal(text);
+            if (Math.abs((long) number.scale()) <= SCALE_MAX) return number;
+        }
+        throw new IllegalArgumentException("a number has more than " + SCALE_MAX + " digits");
+    }
+
+    private static int scale(BigDecimal digits) {
+        return (int) Math.max(-SCALE_MAX, Math.min(SCALE_MAX, digits.doubleValue()));
+    }
+
+    private static boolean isFinite(String number) {
+        return Character.isDigit(number.charAt(number.length() - 1));
+    }
+
+    private static double toDouble(String number) {
+        return Double.parseDouble(number.replace("inf", "Infinity").replace("nan", "NaN"));
+    }
+}

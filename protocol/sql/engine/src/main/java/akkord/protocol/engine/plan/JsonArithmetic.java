@@ -1,0 +1,180 @@
+package akkord.protocol.engine.plan;
+
+import akkord.protocol.engine.dialect.TreeDialect;
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.topic.TopicTable;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Rewrites expressions so that a JSON number is computed as the decimal that was written, whichever type its column has. No type changes. */
+public final class JsonArithmetic {
+
+    /** How DuckDB holds a value. A result has the last of its operands' representations, in this order. */
+    enum Representation {
+        /** An integer, or a decimal whose scale no record decides. */
+        EXACT,
+        JSON_DECIMAL,
+        JSON_DOUBLE,
+        /** A floating-point number in any case, such as a quotient, or not known to be a number. */
+        OTHER;
+
+        static Representation of(TopicTable.Field field) {
+            return switch (field.type().kind()) {
+                case INTEGER -> EXACT;
+                case DECIMAL -> field.isInferred() ? JSON_DECIMAL : EXACT;
+                case DOUBLE -> field.isInferred() ? JSON_DOUBLE : OTHER;
+                default -> OTHER;
+            };
+        }
+
+        Representation and(Representation other) {
+            return compareTo(other) < 0 ? other : this;
+        }
+    }
+
+    private static final String OPERATION = "pg_decimal_operation";
+    private static final String REMAINDER = "pg_decimal_remainder";
+    private static final String WHOLE = "pg_decimal_whole";
+    private static final String DIGITS = "pg_decimal_digits";
+    private static final String WIDENED = "pg_decimal_widened";
+    private static final String NEAREST_DOUBLE = "pg_decimal_double";
+
+    private static final Set<String> INTEGER_TYPES = Set.of("TINYINT", "SMALLINT", "INTEGER", "BIGINT", "HUGEINT");
+    private static final Pattern OPERATIONS = Pattern.compile("[-+*%]|mod|round|trunc");
+    private static final Pattern GIVES_INTEGER =
+            Pattern.compile("count|count_star|row_number|rank|dense_rank|sign|div|pg_int4");
+    private static final Pattern TYPED_BY_FIRST = Pattern.compile("abs|floor|ceil|ceiling|nullif|min|max|sum|lag|lead"
+            + "|first|last|(first|last|nth|any)_value|arg_(min|max)|(min|max)_by|pg_addend|pg_numeric|pg_whole");
+    private static final Pattern TAKES_DOUBLES = Pattern.compile(
+            "//?|\\^|div|pow|power|sqrt|cbrt|exp|ln|log|log2|log10|a?(sin|cos|tan)|atan2|radians|degrees");
+
+    private final DuckSession duck;
+    private final Map<JsonNode, Representation> known = new IdentityHashMap<>();
+
+    JsonArithmetic(DuckSession duck) {
+        this.duck = duck;
+    }
+
+    /** Returns a query without the rewrites of this class, and so with the same text for all types of its JSON numbers. */
+    public static String withoutRewrites(DuckSession duck, String sql) {
+        ObjectNode query = duck.parse(sql);
+        for (ObjectNode call : Trees.all(query, node -> Trees.is(node, "FUNCTION"))) {
+            String macro = Trees.functionName(call);
+            if (Set.of(WHOLE, DIGITS, WIDENED, NEAREST_DOUBLE).contains(macro))
+                Trees.replace(call, (ObjectNode) call.at("/children/0"));
+            else if (Set.of(OPERATION, REMAINDER).contains(macro)) {
+                String function = Trees.literal(call.at("/children/2")).orElse("");
+                replaceCall(
+                        call,
+                        duck.parseExpression(function.length() == 1 ? "a " + function + " b" : function + "(a, b)"));
+            }
+        }
+        return duck.print(query);
+    }
+
+    Representation of(JsonNode node) {
+        return known.getOrDefault(node, Representation.OTHER);
+    }
+
+    /** For a column reference or a subquery. */
+    void set(JsonNode node, Representation representation) {
+        known.put(node, representation);
+    }
+
+    /** Its operands must have been rewritten before. */
+    void rewrite(ObjectNode expression) {
+        known.putIfAbsent(expression, infer(expression));
+        String function = Trees.functionName(expression);
+        boolean isRemainder = Set.of("%", "mod").contains(function);
+        if (of(expression) == Representation.JSON_DECIMAL) alignScales(alternatives(expression));
+        if (Trees.is(expression, "CAST")) rewriteCast(expression);
+        else if (TAKES_DOUBLES.matcher(function).matches())
+            expression.path("children").forEach(this::toDouble);
+        else if ((of(expression) == Representation.JSON_DOUBLE
+                        || (isRemainder && of(expression) == Representation.JSON_DECIMAL))
+                && expression.path("children").size() == 2
+                && OPERATIONS.matcher(function).matches()) {
+            String macro = isRemainder ? REMAINDER : OPERATION;
+            replaceCall(
+                    expression,
+                    duck.parseExpression(macro + "(a, b, '" + function + "', " + duck.inexactCounter() + ")"));
+        }
+    }
+
+    /** Keeps the first two arguments without copying them, since the planner knows tables by their identity. */
+    private static void replaceCall(ObjectNode call, ObjectNode replacement) {
+        for (int i = 0; i < 2; i++)
+            replacement
+                    .withArrayProperty("children")
+                    .set(i, call.path("children").get(i));
+        replacement.put("alias", call.path("alias").asText());
+        call.removeAll().setAll(replacement);
+    }
+
+    private void rewriteCast(ObjectNode cast) {
+        ObjectNode value = cast.withObjectProperty("child");
+        String type = cast.at("/cast_type/id").asText();
+        if (type.equals("DOUBLE")) toDouble(value);
+        else if (of(value) == Representation.JSON_DOUBLE && isExact(type))
+            TreeDialect.wrap(duck, value, type.equals("DECIMAL") ? DIGITS : WHOLE);
+    }
+
+    /** DuckDB would round all alternatives to the smallest scale that a decimal of 38 digits has among them. */
+    private void alignScales(List<JsonNode> alternatives) {
+        List<JsonNode> scaled = alternatives.stream()
+                .filter(value -> !Trees.any(value, Trees::isQuery)
+                        && (!Trees.is(value, "CONSTANT")
+                                || value.at("/value/type/id").asText().equals("DECIMAL")))
+                .<JsonNode>map(JsonNode::deepCopy)
+                .toList();
+        for (JsonNode value : alternatives) {
+            if (of(value) != Representation.JSON_DECIMAL) continue;
+            for (JsonNode other :
+                    scaled.stream().filter(each -> !each.equals(value)).toList()) {
+                TreeDialect.wrap(duck, (ObjectNode) value, WIDENED);
+                value.withArrayProperty("children").add(other.<JsonNode>deepCopy());
+            }
+        }
+    }
+
+    /** The last digit of DuckDB's own conversion depends on the decimal's scale. */
+    private void toDouble(JsonNode value) {
+        if (of(value) == Representation.JSON_DECIMAL) TreeDialect.wrap(duck, (ObjectNode) value, NEAREST_DOUBLE);
+    }
+
+    private Representation infer(JsonNode node) {
+        String function = Trees.functionName(node);
+        if (isExact(node.at("/cast_type/id").asText())
+                || isExact(node.at("/value/type/id").asText())
+                || node.at("/value/is_null").asBoolean()
+                || Trees.literal(node).orElse("").matches("-?\\d{1,38}(\\.\\d{1,38})?")
+                || GIVES_INTEGER.matcher(function).matches()) return Representation.EXACT;
+        if (node.path("subquery_type").asText().equals("SCALAR")) return of(node.at("/subquery/node"));
+        if (TYPED_BY_FIRST.matcher(function).matches()) return of(node.at("/children/0"));
+        List<JsonNode> operands = alternatives(node);
+        if (OPERATIONS.matcher(function).matches()) node.path("children").forEach(operands::add);
+        return operands.stream().map(this::of).reduce(Representation::and).orElse(Representation.OTHER);
+    }
+
+    /** Returns the operands of which the expression chooses one. */
+    private static List<JsonNode> alternatives(JsonNode node) {
+        List<JsonNode> operands = new ArrayList<>();
+        if (Trees.is(node, "CASE")) operands.add(node.path("else_expr"));
+        node.path("case_checks").forEach(check -> operands.add(check.path("then_expr")));
+        if (Set.of("greatest", "least").contains(Trees.functionName(node))
+                || Trees.type(node).equals("OPERATOR_COALESCE"))
+            node.path("children").forEach(operands::add);
+        return operands;
+    }
+
+    private static boolean isExact(String type) {
+        return INTEGER_TYPES.contains(type) || type.equals("DECIMAL");
+    }
+}
