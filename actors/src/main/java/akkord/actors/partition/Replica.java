@@ -19,7 +19,7 @@ import akkord.actors.partition.core.ReplicaTimes;
 import akkord.actors.partition.fetch.WaitingReaders;
 import akkord.actors.partition.replication.Assignment;
 import akkord.actors.partition.storage.ReplicaLog;
-import akkord.persistence.log.checkpoint.CopyEpochFile;
+import akkord.persistence.log.CopyEpochFile;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;

@@ -1,4 +1,4 @@
-package akkord.persistence.log.checkpoint;
+package akkord.persistence.log;
 
 import akkord.persistence.log.file.LogFiles;
 import java.io.IOException;
