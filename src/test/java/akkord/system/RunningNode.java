@@ -120,7 +120,11 @@ public final class RunningNode implements AutoCloseable {
             builder.command().addAll(0, within);
             // the released build makes its archive of classes at its first start, which takes longer than its few
             // starts gain
-            if (!checkout.equals(Akkord.home())) builder.environment().put("AKKORD_ARCHIVE", "off");
+            if (!checkout.equals(Akkord.home())) {
+                builder.environment().put("AKKORD_ARCHIVE", "off");
+                // Without the archive, all nodes would reach the usual size together, and pause for a full collection.
+                Akkord.addJvmOptions(builder, "-XX:MetaspaceSize=160m");
+            }
             // several on one machine must fit beside each other
             if (isOneOfSeveral) builder.environment().put("AKKORD_HEAP", CLUSTERED_HEAP);
             if (!heap.isEmpty()) builder.environment().put("AKKORD_HEAP", heap);
