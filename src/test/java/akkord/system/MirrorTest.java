@@ -529,19 +529,19 @@ class MirrorTest {
 
     @Test
     void aForcedPromotionOfACopyThatLagsFails() throws Exception {
-        source.create("lagging", 1, 1, Map.of());
-        source.write("lagging", "a", "b", "c");
+        source.create("throttled", 1, 1, Map.of());
+        source.write("throttled", "a", "b", "c");
         client.call(
                 MirrorsMethods.CREATE,
-                request("lagging").setMaxBytesPerSecond(1).build());
+                request("throttled").setMaxBytesPerSecond(1).build());
         Eventually.holds(
                 "the first batch",
                 WITHIN,
-                () -> describe("lagging").getPartitions(0).getEndOffset() > 0);
+                () -> describe("throttled").getPartitions(0).getEndOffset() > 0);
 
-        targetNode.run("mirror", "promote", "lagging", "--force").refused("may have data that is missing here");
+        targetNode.run("mirror", "promote", "throttled", "--force").refused("may have data that is missing here");
 
-        target.write("lagging", "promoted all the same");
+        target.write("throttled", "promoted all the same");
     }
 
     @Test
