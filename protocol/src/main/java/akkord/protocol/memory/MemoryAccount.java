@@ -88,6 +88,12 @@ public final class MemoryAccount implements AutoCloseable {
         }
     }
 
+    public boolean isClosed() {
+        synchronized (ledger) {
+            return holder.isClosed();
+        }
+    }
+
     public void add(long bytes) {
         if (bytes == 0) return;
         List<Waiter> granted;

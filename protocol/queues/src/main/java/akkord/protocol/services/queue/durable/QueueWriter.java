@@ -30,6 +30,9 @@ final class QueueWriter {
     private final KeeperCalls keepers;
     private final Appender<StoredQueue> appender;
 
+    /** The memory of the last write that exceeded the budget. Guarded by this. */
+    private @Nullable MemoryAccount excess;
+
     private record Room(long messages, long bodyBytes) {
         static final Room UNLIMITED = new Room(Long.MAX_VALUE, Long.MAX_VALUE);
 
@@ -78,14 +81,21 @@ final class QueueWriter {
 
     /**
      * A door lets a publish wait until there is room, but another client may take that room first. The publish then borrows from the
-     * pool of deliveries, which can wait. Null if that is used up too.
+     * pool of deliveries, which can wait. If that is used up too, one write at a time may exceed the budget, and the others get null.
      */
     private @Nullable MemoryAccount reserve(long bytes) {
         MemoryAccount own = context.memory().open(Pool.IN_FLIGHT);
         if (own.reserve(bytes).isDone()) return own;
         own.close();
         MemoryAccount borrowed = context.memory().open(Pool.QUEUE_MESSAGES);
-        return borrowed.addUnlessOverdrawn(bytes) ? borrowed : null;
+        return borrowed.addUnlessOverdrawn(bytes) ? borrowed : exceedBudget(borrowed, bytes);
+    }
+
+    private synchronized @Nullable MemoryAccount exceedBudget(MemoryAccount account, long bytes) {
+        if (excess != null && !excess.isClosed()) return null;
+        account.add(bytes);
+        excess = account;
+        return account;
     }
 
     /** Fails unless the queue accepts all of the messages now. */
