@@ -20,8 +20,14 @@ final class MqttFleet {
         firstPort = Ports.freeInARow(nodes);
     }
 
+    /** The devices do not reconnect, so a node that pauses while it loads classes must not count as failed. */
     String[] options(int node, String[] others) {
-        return Stream.concat(Stream.of(others), Stream.of("--mqtt-port=" + (firstPort + node - 1)))
+        return Stream.concat(
+                        Stream.of(others),
+                        Stream.of(
+                                "-Dakkord.failover.grace=8s",
+                                "-Dakkord.journal.election-timeout-max=5s",
+                                "--mqtt-port=" + (firstPort + node - 1)))
                 .toArray(String[]::new);
     }
 

@@ -39,6 +39,9 @@ enum ReleasedBuild {
                 FileChannel.open(home.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             otherBuilds.lock();
             if (!Files.exists(home.resolve(".built"))) build(home);
+            // The newest release starts often enough to earn its archive of classes. The command keeps one that exists.
+            if (ordinal() == values().length - 1)
+                succeed(home, home.resolve("bin/akkord").toString(), "archive");
         }
         return home;
     }

@@ -118,9 +118,9 @@ public final class RunningNode implements AutoCloseable {
             ProcessBuilder builder = Akkord.command(command).redirectErrorStream(true);
             builder.command().set(0, checkout.resolve("bin/akkord").toString());
             builder.command().addAll(0, within);
-            // the released build makes its archive of classes at its first start, which takes longer than its few
-            // starts gain
-            if (!checkout.equals(Akkord.home())) {
+            // A release without an archive of classes must not make one now: that takes longer than its few starts
+            // gain.
+            if (!checkout.equals(Akkord.home()) && !Files.exists(checkout.resolve("sharding/target/rehearsed"))) {
                 builder.environment().put("AKKORD_ARCHIVE", "off");
                 // Without the archive, all nodes would reach the usual size together, and pause for a full collection.
                 Akkord.addJvmOptions(builder, "-XX:MetaspaceSize=160m");
