@@ -20,6 +20,17 @@ class NamedQueriesTest {
         return () -> node.write(topic, records);
     }
 
+    @Test
+    void aUnionThatRoundsNumericValuesGetsANotice() {
+        node.write("t", "{'n':12345678901234567890.5}");
+        node.write("u", "{'n':12345678901234567890.125}");
+        NamedQuery query = new NamedQuery(node, "SELECT n FROM t UNION ALL SELECT n FROM u");
+
+        query.run();
+
+        assertThat(query.statement.getCheckpoint().getLastNotice()).contains("different scales");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

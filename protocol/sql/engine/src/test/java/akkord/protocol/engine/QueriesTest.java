@@ -68,6 +68,36 @@ class QueriesTest {
     }
 
     @Test
+    void roundingToTheScaleOfAnotherNumericValueGetsANotice() {
+        node.write("t", "{'a':1.0,'b':1.005}", "{'a':12345678901234567890.5,'b':22345678901234567890.125}");
+        assertThat(List.of(
+                        "SELECT a FROM t UNION SELECT b FROM t",
+                        "SELECT 1.005 UNION ALL SELECT a FROM t",
+                        "SELECT a FROM t UNION ALL SELECT b::numeric(38, 3) FROM t",
+                        "SELECT a FROM t INTERSECT SELECT b FROM t",
+                        "SELECT * FROM (SELECT b FROM t) EXCEPT SELECT a FROM t",
+                        "SELECT a FROM t WHERE a IN (SELECT b FROM t)",
+                        "SELECT b FROM t WHERE b IN (SELECT a FROM t)",
+                        "SELECT a FROM t FULL JOIN (SELECT b AS a FROM t) u USING (a)",
+                        "SELECT a = ANY(ARRAY[b]) FROM t",
+                        "SELECT (a, 1) = (b, 1) FROM t",
+                        "SELECT a = '1.005' FROM t",
+                        "SELECT coalesce(1.005, n::numeric(38, 1)) FROM orders"))
+                .allSatisfy(query -> {
+                    node.rows(query);
+                    assertThat(node.notices).singleElement().asString().contains("different scales");
+                });
+
+        assertThat(node.rows("SELECT a::numeric(38, 12) FROM t INTERSECT SELECT b::numeric(38, 12) FROM t"))
+                .isEmpty();
+        assertThat(node.notices).isEmpty();
+        assertThat(node.rows("SELECT a < b, a IN (b, 1.005), a = '1.00', b::numeric(38, 1), round(b, 1),"
+                        + " (SELECT count(*) FROM t x JOIN t y ON x.a = y.b) FROM t WHERE a < 2"))
+                .containsExactly("t|f|t|1.0|1.0|0");
+        assertThat(node.notices).isEmpty();
+    }
+
+    @Test
     void decimalArithmeticKeepsTypesAndWorksInEveryClause() {
         node.write("t", "{'p':2.5,'tiny':0.1,'huge':1e150}");
         assertThat(

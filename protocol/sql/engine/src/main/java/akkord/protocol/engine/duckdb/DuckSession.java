@@ -113,7 +113,7 @@ public final class DuckSession implements AutoCloseable {
     public String register(RowSource source) {
         long handle = scans.register(new ScanFunction.Registered(source, failure -> scanFailure = failure));
         handles.add(handle);
-        return ScanFunction.NAME + "(" + handle + ")";
+        return ScanFunction.call(handle);
     }
 
     /** Returns a condition that is never true, and calls {@code counter} for each row for which DuckDB evaluates it. */
@@ -204,6 +204,13 @@ public final class DuckSession implements AutoCloseable {
                 columns.add(new Column(meta.getColumnLabel(i), meta.getColumnTypeName(i)));
             return columns;
         });
+    }
+
+    /** Returns the bound plan of a query, or an object with an error if DuckDB cannot serialize it. */
+    public JsonNode boundPlan(String sql) {
+        for (long handle : handles) sql = scans.replaceWithNulls(sql, handle);
+        return Trees.read(String.valueOf(
+                value("SELECT json_serialize_plan(CAST(? AS VARCHAR), skip_null := true, skip_empty := true)", sql)));
     }
 
     public List<String> parameterTypes(String sql) {

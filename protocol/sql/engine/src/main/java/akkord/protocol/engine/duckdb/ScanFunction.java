@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.duckdb.DuckDBColumnType;
@@ -48,6 +49,21 @@ final class ScanFunction implements DuckDBTableFunction<ScanFunction.Registered,
         long handle = handles.nextLong(Long.MAX_VALUE);
         counters.put(handle, counter);
         return handle;
+    }
+
+    static String call(long handle) {
+        return NAME + "(" + handle + ")";
+    }
+
+    /** Replaces a source's calls, which DuckDB cannot serialize, by a row of the same types. */
+    String replaceWithNulls(String sql, long handle) {
+        Registered registered = sources.get(handle);
+        if (registered == null) return sql;
+        List<DuckDBColumnType> types = registered.source().types();
+        StringJoiner row = new StringJoiner(", ", "(SELECT ", ")");
+        for (int i = 0; i < types.size(); i++)
+            row.add("CAST(NULL AS " + types.get(i).name().replace('_', ' ') + ") AS c" + i);
+        return sql.replace(call(handle), row.toString());
     }
 
     long count(long handle, long ignored) {

@@ -93,7 +93,7 @@ final class LivePlan {
         for (int i = 0; i < joined.size(); i++)
             joined.get(i).replace(duck, latest.get(i).select());
         for (TableReference stream : streams) sources.add(source(stream, planner.topic(stream.name()), used));
-        columns = duck.describe(duck.print(query));
+        columns = planner.describe(duck.print(query));
         for (int i = 0; i < joined.size(); i++)
             latest.get(i).checkWith(probe(joined.get(i), latest.get(i), streams.isEmpty()));
         for (int i = 0; i < streams.size(); i++)

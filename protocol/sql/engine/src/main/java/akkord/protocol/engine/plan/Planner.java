@@ -46,6 +46,8 @@ public final class Planner {
     private final boolean keepsOldResults;
     private boolean needsIntegers;
     private boolean hasDivision;
+    private boolean hasDecimals;
+    private boolean roundsDecimals;
 
     public Planner(DuckSession duck, Topics topics, RunStatement statement, String version) {
         this.duck = duck;
@@ -141,6 +143,17 @@ public final class Planner {
     /** Makes the query's column references name their topics' fields. */
     public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) {
         hasDivision = ColumnNames.resolve(duck, query, tables, !keepsOldResults && !needsIntegers, !keepsOldResults);
+        hasDecimals = Trees.any(query, ImplicitRounding::isDecimal)
+                || tables.values().stream()
+                        .flatMap(table -> table.fields().stream())
+                        .anyMatch(field -> field.type().kind() == FieldType.Kind.DECIMAL);
+    }
+
+    /** Returns the columns of the query that was last resolved, and checks its casts for {@link #notices}. */
+    public List<DuckSession.Column> describe(String sql) {
+        List<DuckSession.Column> columns = duck.describe(sql);
+        roundsDecimals = hasDecimals && ImplicitRounding.isIn(duck, sql);
+        return columns;
     }
 
     /** Returns the warnings about how the statement has read its topics so far. */
@@ -157,6 +170,11 @@ public final class Planner {
             notices.add(SqlNotice.newBuilder()
                     .setMessage(
                             "the statement needs an integer quotient, so all its divisions of whole numbers drop the fraction; write div(a, b) where that is meant")
+                    .build());
+        if (roundsDecimals)
+            notices.add(SqlNotice.newBuilder()
+                    .setMessage(
+                            "the statement combines numeric values of different scales, and rounds them to a smaller scale; cast them to one type, such as numeric(38, 12), to keep their digits")
                     .build());
         return notices;
     }
@@ -213,7 +231,7 @@ public final class Planner {
             tables.get(i).replace(duck, selects.get(i).get());
         List<String> parameterTypes = hasParameters ? typeParameters(query) : List.of();
         String sql = duck.print(query);
-        return new Plan(sql, duck.describe(sql), parameterTypes, reads);
+        return new Plan(sql, describe(sql), parameterTypes, reads);
     }
 
     private static boolean mayNeedFields(JsonNode node) {
