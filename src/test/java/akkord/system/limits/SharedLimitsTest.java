@@ -10,6 +10,10 @@ import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.grpc.v1.FetchMethods;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionFetch;
+import akkord.protocol.grpc.v1.QueriedTopic;
+import akkord.protocol.grpc.v1.QueryMethods;
+import akkord.protocol.grpc.v1.QueryRequest;
+import akkord.protocol.grpc.v1.QueryResponse;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.memory.core.StateKind;
 import akkord.system.Eventually;
@@ -153,6 +157,34 @@ class SharedLimitsTest {
             assertThat(node.timesLogged(" ERROR ")).as(node::logTail).isZero();
         } finally {
             for (AutoCloseable connection : careless) connection.close();
+        }
+    }
+
+    /** Has its own node, because only the default heap reads a record of this size. */
+    @Test
+    @Order(0)
+    void concurrentQueriesOfAHugeRecordInATinyBatchWaitOrAreRefused() throws Exception {
+        int valueBytes = 32_000_000;
+        var batch = MemoryRecords.withRecords(
+                Compression.zstd().build(), new SimpleRecord(System.currentTimeMillis(), new byte[valueBytes]));
+        try (RunningNode own = RunningNode.startWithHeap(
+                        "320m", folder.resolve("huge"), "-Dakkord.grpc.query.running-max=32");
+                Admin ownAdmin = Admin.create(Map.of("bootstrap.servers", own.kafkaServer()));
+                KafkaSocket kafka = new KafkaSocket(own.kafkaServer())) {
+            ownAdmin.createTopics(List.of(topic("huge", 1))).all().get();
+            assertThat(kafka.ask(9, Collections.nCopies(2, produce("huge", 1, batch))))
+                    .allSatisfy(response -> assertThat(response.errorCounts()).containsOnlyKeys(Errors.NONE));
+            var queries = IntStream.range(0, 12)
+                    .mapToObj(number -> query(own, "huge", new AtomicInteger()))
+                    .toList();
+            for (var query : queries)
+                assertThat(Http.await(query).getCode()).isIn(Status.Code.OK, Status.Code.UNAVAILABLE);
+
+            AtomicInteger received = new AtomicInteger();
+            assertThat(Http.await(query(own, "huge", received)).getCode())
+                    .as(own::logTail)
+                    .isEqualTo(Status.Code.OK);
+            assertThat(received.get()).isGreaterThan(2 * valueBytes);
         }
     }
 
@@ -498,6 +530,34 @@ class SharedLimitsTest {
             if (!errors.contains(Errors.NONE)) break;
         }
         awaitWarning(kind);
+    }
+
+    private CompletableFuture<Status> query(RunningNode target, String topic, AtomicInteger receivedBytes) {
+        ManagedChannel channel = Grpc.newChannelBuilder(target.server(), InsecureChannelCredentials.create())
+                .maxInboundMessageSize(Integer.MAX_VALUE)
+                .build();
+        careless.add(channel::shutdownNow);
+        CompletableFuture<Status> closed = new CompletableFuture<>();
+        var call = channel.newCall(QueryMethods.QUERY, CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(QueryResponse response) {
+                        receivedBytes.addAndGet(response.getSerializedSize());
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        closed.complete(status);
+                    }
+                },
+                new Metadata());
+        call.sendMessage(QueryRequest.newBuilder()
+                .addTopics(QueriedTopic.newBuilder().setName(topic))
+                .build());
+        call.halfClose();
+        call.request(Integer.MAX_VALUE);
+        return closed;
     }
 
     private static void awaitWarning(StateKind kind) {

@@ -271,7 +271,7 @@ class RecordSearchTest {
         List<LogRecord> found = new ArrayList<>();
         for (int steps = 0; !search.isOver(); steps++) {
             assertThat(steps).as("%s gets on", what).isLessThan(10_000);
-            SearchStep step = new SearchStep(1 + random.nextInt(2_000), 1 + random.nextInt(10));
+            SearchStep step = new SearchStep(1 + random.nextInt(2_000), 1 + random.nextInt(10), bytes -> {});
             search.next(log.reader(), stable, step, random::nextBoolean);
             found.addAll(step.hits());
             // as after a change of the leader

@@ -110,6 +110,7 @@ public final class PartitionSearch {
             boolean isReadable = piece.search(batch, conditions, decompressedBytesMax, record -> {
                 if (record.offset() < from) return true;
                 if (record.offset() >= below) return false;
+                step.reserve(record);
                 step.add(record);
                 from = record.offset() + 1;
                 return !step.isFull();
@@ -150,6 +151,7 @@ public final class PartitionSearch {
         boolean isReadable = piece.search(batch, conditions, decompressedBytesMax, record -> {
             if (record.offset() < from) return true;
             if (record.offset() >= below) return false;
+            step.reserve(record);
             last.addLast(record);
             room.take(record);
             while (room.isExceeded() && last.size() > 1) room.leave(last.removeFirst());

@@ -3,10 +3,14 @@ package akkord.protocol.search;
 import akkord.protocol.codec.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** The results of one step of a search, for one response. Used by one thread at a time. */
 public final class SearchStep {
 
+    private static final int SMALL_HIT_BYTES_MAX = 2 << 20;
+
+    private final LongConsumer beforeLargeHit;
     private final int bytesMax;
     private final long hitsMax;
     private final List<LogRecord> hits = new ArrayList<>();
@@ -17,8 +21,12 @@ public final class SearchStep {
     private long unreadableOffset;
     private boolean hasLeftSome;
 
-    /** @param bytesMax limits the total size of the hits; a single larger record is still accepted */
-    public SearchStep(int bytesMax, long hitsMax) {
+    /**
+     * @param bytesMax limits the total size of the hits; a single larger record is still accepted
+     * @param beforeLargeHit gets the size of a large hit before it is kept, and may throw to abandon the search
+     */
+    public SearchStep(int bytesMax, long hitsMax, LongConsumer beforeLargeHit) {
+        this.beforeLargeHit = beforeLargeHit;
         this.bytesMax = bytesMax;
         this.hitsMax = hitsMax;
     }
@@ -55,6 +63,12 @@ public final class SearchStep {
     /** The approximate size of a hit in a response. */
     private static long sizeInBytes(LogRecord hit) {
         return hit.contentBytes() + 64L * (1 + hit.headers().size());
+    }
+
+    /** Called while the decoding permit still covers the hit's batch. */
+    void reserve(LogRecord hit) {
+        long size = sizeInBytes(hit);
+        if (size > SMALL_HIT_BYTES_MAX) beforeLargeHit.accept(size);
     }
 
     void add(LogRecord hit) {

@@ -43,6 +43,8 @@ final class TopicTail {
     /** Runs when the client has room for an event. */
     private interface Step extends Supplier<List<TailEvent>> {}
 
+    private static final int SMALL_RESPONSE_BYTES_MAX = 2 << 20;
+
     private final TopicCalls topics;
     private final FollowSettings settings;
     private final HeldRecords.Share share;
@@ -140,10 +142,13 @@ final class TopicTail {
             request.addPartitions(TopicCalls.from(
                     partition,
                     position.offset(partition.partition()).map(TopicCalls::at).orElse(TopicCalls.EARLIEST)));
+        long largeBytes = Math.max(SMALL_RESPONSE_BYTES_MAX, settings.readAheadBytes());
         return Source.lazySource(() -> topics.services().service(Fetch.class).fetchStream(request.build()))
                 .recover(new PFBuilder<Throwable, FetchResponse>()
                         .matchAny(this::failed)
                         .build())
+                // Otherwise merge would start the next read, which releases a large response's memory too early.
+                .takeWhile(answer -> answer.getSerializedSize() <= largeBytes, true)
                 .merge(untilOutdated(topic), true)
                 .map(answer -> share.take(answer.getPartitionsList()))
                 .takeWhile(this::readsOn, true)

@@ -7,6 +7,7 @@ import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Limits the response bytes that all fetches hold between reading and sending. No fetch waits for this limit, since a
@@ -106,6 +107,7 @@ public final class FetchBytes {
         private final MemoryAccount account = memory.open(Pool.IN_FLIGHT);
         private int mine;
         private boolean ended;
+        private boolean isReading;
         private volatile long reservedBytes;
 
         /**
@@ -131,6 +133,23 @@ public final class FetchBytes {
             reservedBytes = bytes;
         }
 
+        /** Runs a read. If the call ends meanwhile, the reservation stays until the read is over, and the result is dropped. */
+        <T> T read(Supplier<T> read) {
+            setReading(true);
+            try {
+                return read.get();
+            } finally {
+                setReading(false);
+            }
+        }
+
+        private synchronized void setReading(boolean reading) {
+            isReading = reading && !ended;
+            if (!ended) return;
+            account.close();
+            throw MemoryAccount.refusal();
+        }
+
         void keep(FetchResponse response) {
             keep(response.getSerializedSize());
             account.set(weight(response));
@@ -152,7 +171,7 @@ public final class FetchBytes {
         }
 
         synchronized void giveBack() {
-            account.set(0);
+            if (!isReading) account.set(0);
             add(-(long) mine);
             mine = 0;
         }
@@ -160,7 +179,7 @@ public final class FetchBytes {
         synchronized void end() {
             giveBack();
             ended = true;
-            account.close();
+            if (!isReading) account.close();
         }
     }
 }

@@ -142,7 +142,8 @@ final class FetchReads {
                 .thenComposeAsync(
                         granted -> {
                             try {
-                                return CompletableFuture.completedFuture(round(positions, share, granted));
+                                return CompletableFuture.completedFuture(
+                                        share.read(() -> round(positions, share, granted)));
                             } catch (FetchBytes.NoRoomException noRoom) {
                                 return read(positions, share, bytesMax, noRoom.neededBytes);
                             }

@@ -13,6 +13,8 @@ import akkord.protocol.grpc.v1.FoundRecord;
 import akkord.protocol.grpc.v1.QueryProgress;
 import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LogAnswer;
 import akkord.protocol.partition.LogReader;
@@ -39,6 +41,9 @@ final class LocalQuery {
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
     private static final int WANTED_KEYS_MAX = 10_000;
 
+    /** A large hit keeps a batch of up to twice its size alive, and is then serialized and framed. */
+    private static final int LARGE_HIT_COPIES = 4;
+
     private final QueryContext context;
     private final SpareTime spareTime;
     private final TopicPartition partition;
@@ -46,6 +51,8 @@ final class LocalQuery {
     private final QueryRequest request;
     private final Conditions conditions;
     private final @Nullable SearchDecoder decoder;
+    private final MemoryAccount largeHit;
+    private volatile long reservedBytes;
     private volatile boolean isWanted = true;
     private @Nullable PartitionSearch search;
     private long left;
@@ -55,7 +62,9 @@ final class LocalQuery {
             SpareTime spareTime,
             TopicPartition partition,
             TopicId topicId,
-            QueryRequest request) {
+            QueryRequest request,
+            MemoryAccount largeHit) {
+        this.largeHit = largeHit;
         this.context = context;
         this.spareTime = spareTime;
         this.partition = partition;
@@ -77,11 +86,19 @@ final class LocalQuery {
             TopicId topicId,
             QueryRequest request) {
         return Source.lazySource(() -> {
-                    LocalQuery query = new LocalQuery(context, spareTime, partition, topicId, request);
-                    return Source.unfoldAsync(false, query::next).watchTermination((ignored, ended) -> {
-                        ended.whenComplete((done, failure) -> query.isWanted = false);
-                        return NotUsed.getInstance();
-                    });
+                    LocalQuery query = new LocalQuery(
+                            context,
+                            spareTime,
+                            partition,
+                            topicId,
+                            request,
+                            context.memory().open(Pool.IN_FLIGHT));
+                    return Source.unfoldAsync(false, query::next)
+                            .map(query::arrived)
+                            .watchTermination((ignored, ended) -> {
+                                ended.whenComplete((done, failure) -> query.end());
+                                return NotUsed.getInstance();
+                            });
                 })
                 .mapMaterializedValue(ignored -> NotUsed.getInstance());
     }
@@ -91,7 +108,7 @@ final class LocalQuery {
         return CompletableFuture.supplyAsync(
                         () -> {
                             LocalPartition local = context.leaders().partition(partition);
-                            SearchStep step = new SearchStep(responseBytes(), left);
+                            SearchStep step = new SearchStep(responseBytes(), left, this::reserve);
                             long until = System.nanoTime()
                                     + context.settings().tellEvery().toNanos();
                             return LogAnswer.whenReady(local, () -> step(local, step, until), context.readers());
@@ -102,6 +119,29 @@ final class LocalQuery {
                     QueryResponse answer = read.orRefuse(partition);
                     return Optional.of(Pair.create(answer.getProgress(0).getEnd(), answer));
                 });
+    }
+
+    /** Refuses instead of waiting, because the query's other partitions may hold the memory. {@link PartitionQuery} retries. */
+    private void reserve(long hitBytes) {
+        // Leaves room for the previous large response, which is dropped if it finds the pool overdrawn.
+        long needed =
+                Math.min(LARGE_HIT_COPIES * hitBytes, context.memory().limits().max(Pool.IN_FLIGHT) / 4 * 3);
+        long reserved = reservedBytes;
+        if (needed <= reserved) return;
+        if (!largeHit.tryReserve(needed - reserved)) throw MemoryAccount.refusal();
+        reservedBytes = needed;
+    }
+
+    /** From here on, the later stages count the response. */
+    private QueryResponse arrived(QueryResponse response) {
+        largeHit.release(reservedBytes);
+        reservedBytes = 0;
+        return response;
+    }
+
+    private void end() {
+        isWanted = false;
+        largeHit.close();
     }
 
     /** Each step reads its first batch anew, so small responses are costly when most records match. */

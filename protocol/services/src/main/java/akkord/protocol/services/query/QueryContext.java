@@ -2,6 +2,7 @@ package akkord.protocol.services.query;
 
 import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.Query;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.common.LocalLeaders;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param readers the threads that read logs
  */
 public record QueryContext(
+        MemoryBudget memory,
         LocalLeaders leaders,
         MetadataCache metadata,
         Function<NodeImage, Query> peers,

@@ -265,6 +265,7 @@ public final class CoreServices implements ServiceModule {
 
     private QueryService queries(LeaderReads leaders) {
         return new QueryService(new QueryContext(
+                NodeMemory.of(system),
                 context.leaders(),
                 context.metadata(),
                 leaders::query,

@@ -1,9 +1,11 @@
 package akkord.protocol.services.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.MemoryLimits;
+import akkord.protocol.memory.core.Pool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,6 +29,21 @@ class FetchBytesTest {
         assertThat(second).isNotDone();
         first.end();
         assertThat(second).isCompleted();
+    }
+
+    @Test
+    void aCallThatEndsDuringAReadKeepsItsMemoryUntilTheReadIsOver() {
+        MemoryBudget memory = MemoryBudget.unlimited();
+        FetchBytes.Share share = new FetchBytes(1_000, LEAST, memory).share();
+        List<Long> held = new ArrayList<>();
+        share.extend(500);
+        assertThatThrownBy(() -> share.read(() -> {
+                    share.end();
+                    return held.add(memory.held(Pool.IN_FLIGHT));
+                }))
+                .hasMessageContaining("akkord.memory");
+        assertThat(held).containsExactly(500L);
+        assertThat(memory.held(Pool.IN_FLIGHT)).isZero();
     }
 
     @Test
