@@ -98,6 +98,16 @@ class QueriesTest {
     }
 
     @Test
+    void aLongLiteralKeepsItsDigitsAsNumericOrGetsANotice() {
+        assertThat(node.rows("SELECT (1.1234567890123456)::numeric, '-1.1234567890123456'::numeric"))
+                .containsExactly("1.1234567890123456|-1.1234567890123456");
+        assertThat(node.notices).isEmpty();
+
+        node.rows("SELECT '1234567890.1234567890123456'::numeric");
+        assertThat(node.notices).singleElement().asString().contains("round");
+    }
+
+    @Test
     void decimalArithmeticKeepsTypesAndWorksInEveryClause() {
         node.write("t", "{'p':2.5,'tiny':0.1,'huge':1e150}");
         assertThat(

@@ -322,9 +322,12 @@ public final class TreeDialect {
         if (cast.at("/cast_type/type_info/scale").asInt() != ResultType.BARE_NUMERIC_SCALE
                 || Trees.is(value, "PARAMETER")) return;
         String literal = Trees.literal(value).orElse("");
-        if (literal.matches("-?\\d{1,8}\\.\\d{13,30}"))
+        int literalScale = value.at("/value/type/type_info/scale").asInt();
+        if (literalScale > ResultType.BARE_NUMERIC_SCALE)
+            ((ObjectNode) cast.at("/cast_type/type_info")).put("scale", literalScale);
+        else if (literal.matches("-?\\d{1,8}\\.\\d{13,30}"))
             ((ObjectNode) cast.at("/cast_type/type_info")).put("scale", literal.length() - literal.indexOf('.') - 1);
-        else if (!Trees.is(value, "CONSTANT") && !rounded.contains(cast)) {
+        else if ((!Trees.is(value, "CONSTANT") || literal.matches(".*\\.\\d{13,}")) && !rounded.contains(cast)) {
             ObjectNode check = duck.parseExpression("pg_count_rounded(1, " + duck.roundingCounter() + ")");
             check.withArrayProperty("children").set(0, value);
             cast.set("child", check);
