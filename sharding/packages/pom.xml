@@ -12,6 +12,8 @@
 
   <!-- for the order of the build: the files are taken from the modules' folders -->
   <dependencies>
+    <!-- The packages take the files that these two modules build. -->
+    <dependency><groupId>akkord</groupId><artifactId>akkord-sharding</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-client</artifactId></dependency>
   </dependencies>
 
