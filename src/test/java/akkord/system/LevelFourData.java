@@ -41,7 +41,7 @@ final class LevelFourData {
         String[] withOptions(String... others) {
             return Stream.concat(
                             Stream.of(LevelThreeData.withOptions(others)),
-                            Stream.of("--amqp-port=" + amqp, "--mqtt-port=" + mqtt))
+                            Stream.of("--amqp-port=" + amqp, "--mqtt-port=" + mqtt, "-Dakkord.sql.niceness=0"))
                     .toArray(String[]::new);
         }
     }

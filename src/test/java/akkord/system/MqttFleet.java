@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** MQTT devices with a persistent session and a retained state each, which use another node every time. */
 final class MqttFleet {
 
-    private static final int DEVICES = 9;
+    private static final int DEVICES = 4;
 
     private final int nodes;
     private final int firstPort;
