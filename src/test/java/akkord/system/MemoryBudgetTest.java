@@ -2,6 +2,7 @@ package akkord.system;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.grpc.v1.Earliest;
 import akkord.protocol.grpc.v1.FetchRequest;
@@ -205,6 +206,17 @@ class MemoryBudgetTest {
         assertThat(fetchUntilServed(channel(node), request.build()).getPartitionsList())
                 .hasSize(12)
                 .allMatch(partition -> partition.getRecordsCount() == 1);
+    }
+
+    @Test
+    void aCompressedRecordAboveAnEighthOfTheHeapIsRefusedWithItsOffset() throws Exception {
+        create("oversized", 1, 1, Map.of());
+        writeCompressed("oversized", 0, 1, 18 << 20);
+        FetchRequest request =
+                FetchRequest.newBuilder().addPartitions(from("oversized", 0, 0)).build();
+
+        assertThatThrownBy(() -> call(channel(node), "Fetch/Fetch", request, FetchResponse.getDefaultInstance()))
+                .hasMessageContainingAll("oversized-0 at offset 0", "AKKORD_HEAP");
     }
 
     @Test

@@ -29,6 +29,7 @@ public final class BatchReader {
     private final byte[] bytes;
     private final ByteBuffer buffer;
     private final int decompressedBytesMax;
+    private final int recordBytesMax;
     private final Filter filter;
     private final DecodingPermit permit;
     private final int start;
@@ -68,7 +69,8 @@ public final class BatchReader {
                         .flip();
         this.buffer = heap;
         this.bytes = heap.array();
-        this.decompressedBytesMax = permit.readableBytesMax(decompressedBytesMax);
+        this.decompressedBytesMax = decompressedBytesMax;
+        this.recordBytesMax = permit.readableBytesMax(decompressedBytesMax);
         this.filter = filter;
         this.permit = permit;
         this.start = heap.position();
@@ -81,7 +83,7 @@ public final class BatchReader {
      * Goes to the next record; false at the end.
      *
      * @throws DamagedBatchException these are not the batches that were written
-     * @throws BatchTooLargeException a batch decompresses to more than the reader's bound
+     * @throws BatchTooLargeException a batch or one of its records decompresses to more than the reader's bound
      */
     public boolean next() throws IOException {
         while (recordsLeft == 0) {
@@ -90,6 +92,8 @@ public final class BatchReader {
         }
         recordsLeft--;
         parser.next();
+        if (decompressedBytes > recordBytesMax && parser.unreadBytes() > recordBytesMax)
+            throw BatchTooLargeException.ofRecord(recordBytesMax);
         return true;
     }
 

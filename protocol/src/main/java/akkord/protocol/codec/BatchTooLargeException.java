@@ -15,4 +15,13 @@ public final class BatchTooLargeException extends IOException {
         super("a record has " + headers + " headers, and this node's heap (AKKORD_HEAP) has room to decode "
                 + headersMax);
     }
+
+    private BatchTooLargeException(String sentence) {
+        super(sentence);
+    }
+
+    static BatchTooLargeException ofRecord(int bytesMax) {
+        return new BatchTooLargeException("a compressed record has more than the " + bytesMax
+                + " bytes that this node's heap (AKKORD_HEAP) has room for");
+    }
 }

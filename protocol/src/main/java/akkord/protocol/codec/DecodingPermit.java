@@ -54,8 +54,8 @@ public final class DecodingPermit implements AutoCloseable {
     }
 
     /**
-     * The largest batch that is decompressed for a reader. Its records keep it alive after the permit is closed, and each stage on
-     * their way to a client admits one record of any size, so the heap must have room for several such batches.
+     * The largest record of a compressed batch that a reader gets. It stays alive after the permit is closed, and each stage on
+     * its way to a client admits one record of any size, so the heap must have room for several of them.
      */
     public int readableBytesMax(int configured) {
         return batches > 0 ? Math.min(configured, SHARED_BYTES) : configured;

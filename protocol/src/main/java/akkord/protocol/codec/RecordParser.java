@@ -39,6 +39,11 @@ public final class RecordParser {
         offsetDelta = (int) varint();
     }
 
+    /** The bytes of the current record that are still to be read. */
+    int unreadBytes() {
+        return recordEnd - at;
+    }
+
     boolean isAtLastBytes() {
         return recordEnd == end;
     }

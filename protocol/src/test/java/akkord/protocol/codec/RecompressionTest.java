@@ -78,22 +78,6 @@ class RecompressionTest {
     }
 
     @Test
-    void aReaderRefusesABatchAboveAnEighthOfTheHeap() {
-        // Frames of zstd can be concatenated, so the test needs little heap.
-        ByteBuffer one = build(BatchCompression.ZSTD, List.of(ByteString.copyFrom(new byte[BOUND])));
-        int frames = (int) (Runtime.getRuntime().maxMemory() / 6 / BOUND);
-        ByteBuffer batch = ByteBuffer.allocate(frames * one.limit()).put(one.duplicate());
-        for (int i = 1; i < frames; i++) batch.put(one.duplicate().position(RecordBatch.HEADER_BYTES));
-        batch.flip();
-        RecordBatch.setCodecAndSize(batch, 0, BatchCompression.ZSTD.ordinal(), batch.limit());
-        try (DecodingPermit permit = DecodingPermit.open()) {
-            BatchReader reader = new BatchReader(batch, Integer.MAX_VALUE, BatchReader.Filter.NONE, permit);
-
-            assertThatThrownBy(reader::next).isInstanceOf(BatchTooLargeException.class);
-        }
-    }
-
-    @Test
     void aRecordWithMoreHeadersThanTheHeapCanDecodeIsRefused() throws Exception {
         try (DecodingPermit permit = DecodingPermit.open()) {
             BatchBuilder batch = new BatchBuilder(BatchCompression.ZSTD, 1024);
