@@ -31,9 +31,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The cluster of plain {@code mvn verify}: three nodes with default settings, a client at each door, and a killed controller. */
 @Tag("quick")
+@Isolated("its clients do not reconnect, so no node may fail for lack of CPU time")
 class EveryDoorTest {
 
     private static final int NODES = 3;

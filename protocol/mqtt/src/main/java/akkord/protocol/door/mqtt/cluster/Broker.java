@@ -8,6 +8,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.LiveSettings;
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
@@ -30,6 +31,7 @@ import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fanout.FanOut;
@@ -38,6 +40,7 @@ import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.NameIndex;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.OwnServices;
+import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
@@ -357,7 +360,13 @@ public final class Broker {
         Feature.MQTT.refusalAt(metadata.image().featureLevel()).ifPresent(refusal -> {
             throw new RefusedException(refusal);
         });
-        return topics.createAll();
+        // The creation can be repeated, so a change of controller need not refuse the first clients.
+        return Stages.retry(
+                topics::createAll,
+                (created, failure) -> failure != null && CallFailure.of(failure).is(ErrorCode.NOT_CONTROLLER),
+                settings.retryAfter(),
+                settings.stateTimeout(),
+                system.executionContext());
     }
 
     private boolean isMoveDue() {
