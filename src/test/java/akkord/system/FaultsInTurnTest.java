@@ -339,6 +339,8 @@ final class FaultsInTurnTest {
 
         RunningNode last = load.topic.leader();
         load.strike("all killed, and a leader's power gone", () -> {
+            // First, or it could flush its last records while the others are being killed.
+            last.kill9();
             load.topic.nodes.forEach(RunningNode::kill9);
             assertThat(NodeFiles.losePageCache(last)).isPositive();
             load.topic.startAll();
