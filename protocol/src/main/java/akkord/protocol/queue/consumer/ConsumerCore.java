@@ -289,6 +289,8 @@ public final class ConsumerCore<C> {
     /** The messages to read from the log now, in the order of delivery; empty if there are none. One read at a time. */
     public List<Offer> beginRead(long nowMillis) {
         if (isClosing || !reading.isEmpty() || granted.isEmpty() || !hasLease(nowMillis)) return List.of();
+        // The door would get none of them. They go back to the keeper with the next request.
+        if (held.size() >= prefetch) return List.of();
         reading = List.copyOf(granted);
         granted.clear();
         return reading;

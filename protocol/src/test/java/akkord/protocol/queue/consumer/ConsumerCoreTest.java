@@ -47,6 +47,21 @@ class ConsumerCoreTest {
         assertThat(leave.unused()).containsExactly(new Span(7, 2));
     }
 
+    @Test
+    void aMessageAboveALoweredPrefetchIsNotReadAgainWhileARequestIsUnanswered() {
+        core.answered(next(), new Synced(2, List.of(new Offer(8, 1, 0)), LEASE_MILLIS), 0);
+        assertThat(core.beginRead(0)).hasSize(1);
+        core.prefetch(1, "prefetch");
+        Sync lowered = next();
+        assertThat(core.endRead(1, offset -> true, 0)).isEmpty();
+
+        assertThat(core.nextSync(0)).isNull();
+        assertThat(core.beginRead(0)).isEmpty();
+
+        core.answered(lowered, new Synced(2, List.of(), LEASE_MILLIS), 0);
+        assertThat(next().unused()).containsExactly(new Span(8, 1));
+    }
+
     private Sync next() {
         return requireNonNull(core.nextSync(0));
     }
