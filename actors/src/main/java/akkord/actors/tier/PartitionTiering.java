@@ -47,7 +47,10 @@ final class PartitionTiering {
 
     private final UploadWait uploadWait = new UploadWait();
     private volatile long oldestWaitMillis;
-    private volatile long uploadedBelow;
+    private long uploadedBelow;
+    /** Where the last manifest ends. A restore finds only the segments that a manifest lists. */
+    private volatile long restorableBelow;
+
     private boolean journalFails;
     private Map<String, String> topicConfig = Map.of();
     private int topicPartitions;
@@ -71,6 +74,7 @@ final class PartitionTiering {
         this.key = key;
         this.objects = new PartitionObjects(context.store(), key, context.settings());
         this.start = start;
+        this.restorableBelow = leader.partition().view().localStartOffset();
         this.core = new TierCore(context.settings().times());
     }
 
@@ -128,10 +132,10 @@ final class PartitionTiering {
                 && uploadWait.ofSegmentMillis(active, nowMillis) >= millisMax) leader.roll(active);
     }
 
-    /** Counts up to the log's present end, so that 0 means that the store has every record. Any thread. */
+    /** Counts up to the log's present end, so that 0 means that a restore gets every record. Any thread. */
     Unsaved unsaved() {
         PartitionView view = leader.partition().view();
-        long from = Math.max(uploadedBelow, view.localStartOffset());
+        long from = Math.max(restorableBelow, view.logStartOffset());
         return new Unsaved(Math.max(0, view.logEndOffset() - from), oldestWaitMillis);
     }
 
@@ -278,6 +282,7 @@ final class PartitionTiering {
                         tidy.catalog(),
                         topic.mirror() == null ? completeUntilMillis(tidy) : lastUploadedMillis(tidy.catalog()),
                         context.brokerSettings().now()));
+        restorableBelow = tidy.catalog().endOffset();
         if (tidy.sweeps()) {
             int deleted = objects.sweep(tidy.catalog(), tidy.delayedIds());
             node.counts().succeeded(TierCounts.Operation.DELETE, key.topic(), deleted, 0);
