@@ -107,6 +107,8 @@ final class TableWriter {
     private long write(WriterTerm own, TopicImage topic) throws IOException, InterruptedException, ExecutionException {
         long now = System.currentTimeMillis();
         logs = WriterTerm.await(context.logsOf(topic));
+        // Records that follow a change of the settings must not be written with the former ones.
+        if (!context.image().topic(topic.id()).orElse(topic).config().equals(topic.config())) return 0;
         checkPossible(topic);
         if (!context.store().mayChange()) return CLAIM_POLL_MILLIS;
         long generation = IcebergTopics.number(topic.config(), IcebergTopics.GENERATION);
