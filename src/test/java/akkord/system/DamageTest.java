@@ -23,6 +23,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock("the node of DamageTest")
 class DamageTest {
 
+    /** For a node whose log a test cuts as a power failure would. A cut below the last checkpoint counts as damage instead. */
+    static final String NO_CHECKPOINTS = "-Dbroker.log.flush.offset.checkpoint.interval.ms=86400000";
+
     private static final int RECORDS = 20_000;
 
     @TempDir
@@ -32,7 +35,7 @@ class DamageTest {
 
     @BeforeAll
     static void start() {
-        node = RunningNode.start(folder.resolve("node"));
+        node = RunningNode.start(folder.resolve("node"), NO_CHECKPOINTS);
     }
 
     @AfterAll

@@ -74,7 +74,7 @@ class DataFolderTest {
     void aTransactionThatWasOpenWhenAllNodesWereKilledEndsWhenItsTimeIsOver() throws Exception {
         node.run("topic", "create", "open").succeeded();
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", node.kafkaServer(), "transactional.id", "left", "transaction.timeout.ms", 1_000);
+                "bootstrap.servers", node.kafkaServer(), "transactional.id", "left", "transaction.timeout.ms", 8_000);
         KafkaProducer<String, String> producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         producer.initTransactions();

@@ -37,7 +37,7 @@ class IcebergFailoverTest {
                 ClusterContents cluster = new ClusterContents(
                         nodes.others().stream().map(RunningNode::kafkaServer).collect(joining(",")))) {
             RunningNode first = nodes.node(1);
-            RunningCluster.await("three nodes that are up", () -> RunningCluster.upAt(first) == 3, first);
+            awaitAllUp(nodes);
             IcebergTopic events = new IcebergTopic(first, cluster, "events").create(3);
             IcebergTopic deletes = new IcebergTopic(first, cluster, "deletes").create(2, "cleanup.policy", "compact");
             IcebergTopic vectors = new IcebergTopic(first, cluster, "vectors")
@@ -56,6 +56,8 @@ class IcebergFailoverTest {
                                 table -> table.getWriter() != writer.nodeId() && table.hasLag() && table.getLag() == 0);
                 if (kill == 0) RunningCluster.signal(writer, "CONT");
                 else writer.restart();
+                // A thawed node describes the replicas as they were before its pause.
+                awaitAllUp(nodes);
                 awaitInSync(cluster);
             }
             write(topics);
@@ -82,7 +84,9 @@ class IcebergFailoverTest {
 
     /** Aborts one transaction between two that it commits. Most keys are new, so that older files keep some deleted rows. */
     private void write(List<IcebergTopic> topics) {
-        try (var producer = topics.get(0).cluster().producer("transactional.id", "writer", "max.block.ms", "180000")) {
+        try (var producer = topics.get(0)
+                .cluster()
+                .producer("transactional.id", "writer", "max.block.ms", "180000", "transaction.timeout.ms", "180000")) {
             producer.initTransactions();
             for (boolean commits : List.of(true, false, true)) {
                 producer.beginTransaction();
@@ -101,6 +105,11 @@ class IcebergFailoverTest {
             producer.flush();
             producer.abortTransaction();
         }
+    }
+
+    private static void awaitAllUp(RunningCluster nodes) {
+        for (RunningNode node : nodes.others())
+            RunningCluster.await("three nodes that are up", () -> RunningCluster.upAt(node) == 3, node);
     }
 
     private static void awaitInSync(ClusterContents cluster) {

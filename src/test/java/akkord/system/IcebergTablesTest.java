@@ -80,6 +80,7 @@ class IcebergTablesTest {
                         "-Dakkord.iceberg.snapshot-retention=10s",
                         "-Dakkord.iceberg.deletion-delay=0s",
                         "-Dakkord.iceberg.sql-records-min=0",
+                        DamageTest.NO_CHECKPOINTS,
                         "-Dbroker.log.retention.check.interval.ms=300",
                         "-Dbroker.log.cleaner.backoff.ms=300",
                         "-Dakkord.cluster.secret=" + SecuredSettings.CLUSTER_SECRET,
@@ -309,6 +310,9 @@ class IcebergTablesTest {
                         "0");
         accounts.write("closed={'n':1}", "open={'n':2}").awaitCopied();
         accounts.set(IcebergTopics.ENABLE, "false");
+        // One thread writes all tables in turns, so it has noted the pause before another table's second commit.
+        topic("witness").create(1).awaitCopied();
+        topic("witness").write("{'n':1}").awaitCopied();
         accounts.write("closed=");
         Eventually.holds(
                 "the tombstone is gone",

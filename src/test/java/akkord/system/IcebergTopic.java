@@ -83,7 +83,7 @@ record IcebergTopic(RunningNode node, ClusterContents cluster, String name) {
     }
 
     IcebergTopic write(List<ProducerRecord<String, String>> records) {
-        try (var producer = cluster.producer("linger.ms", "1000", "compression.type", "lz4")) {
+        try (var producer = cluster.producer("linger.ms", "60000", "compression.type", "lz4")) {
             var sent = records.stream().map(producer::send).toList();
             producer.flush();
             sent.forEach(Futures::getUnchecked);

@@ -117,6 +117,15 @@ final class LevelThreeData {
 
     /** Checks all that was written, then fences the open transaction and commits another one. */
     void checkAndContinue() throws Exception {
+        checkAndContinue(List.of());
+    }
+
+    /** As {@link #checkAndContinue()}, in a copy. A snapshot or a mirror keeps the values that it took before their compaction. */
+    void checkRestoredAndContinue() throws Exception {
+        checkAndContinue(List.of("ada 1", "bo 1"));
+    }
+
+    private void checkAndContinue(List<String> uncompacted) throws Exception {
         assertThat(cluster.admin.describeAcls(AclBindingFilter.ANY).values().get())
                 .containsExactly(ACL);
         assertThat(cluster.admin
@@ -125,7 +134,9 @@ final class LevelThreeData {
                         .get())
                 .isEqualTo(Map.of(LIMITED, Map.of(QUOTA, BYTES_A_SECOND)));
         try (ClusterContents asUser = loggedIn()) {
-            assertThat(asUser.values(ACCOUNTS)).containsExactly(BALANCES);
+            assertThat(asUser.values(ACCOUNTS).stream()
+                            .dropWhile(value -> value != null && uncompacted.contains(value)))
+                    .containsExactly(BALANCES);
             assertThatThrownBy(() -> asUser.admin
                             .describeTopics(List.of(TRANSFERS))
                             .allTopicNames()

@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -136,6 +137,16 @@ final class SampleData {
                 : job.equals("job 2") ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT);
         Eventually.holds("the dead letter is written", PATIENCE, () -> cluster.values(letters)
                 .contains("job 2"));
+        Eventually.holds(
+                "the group has passed the rejected job",
+                PATIENCE,
+                () -> cluster.admin
+                                .listShareGroupOffsets(Map.of("workers" + suffix, new ListShareGroupOffsetsSpec()))
+                                .partitionsToOffsetInfo("workers" + suffix)
+                                .get()
+                                .get(new TopicPartition("jobs" + suffix, 0))
+                                .startOffset()
+                        == 6);
     }
 
     /** The jobs that a worker is given, up to the last. */

@@ -29,8 +29,8 @@ class SpaceRecoveryTest {
 
     @Test
     void sessionsAndRetainedValuesGetTheRecordsThatReplaceALostTail(@TempDir Path folder) throws Exception {
-        try (RunningNode node =
-                RunningNode.start(folder, "--mqtt-port=" + port, "-Dakkord.mqtt.default-topic-partitions=1")) {
+        try (RunningNode node = RunningNode.start(
+                folder, "--mqtt-port=" + port, "-Dakkord.mqtt.default-topic-partitions=1", DamageTest.NO_CHECKPOINTS)) {
             long keptBytes;
             try (MqttSocket dashboard = dashboard().subscribe("home/#", 1);
                     MqttSocket device = connect()) {
@@ -47,6 +47,11 @@ class SpaceRecoveryTest {
                     "the retained values are saved",
                     Duration.ofSeconds(90),
                     () -> isSaved(node, "home/door", "lost") && isSaved(node, "home/lamp", "saved"));
+            // The node closes a connection before it stores the session.
+            Eventually.holds("the session is stored", Duration.ofSeconds(90), () -> node.run(
+                            "mqtt", "clients", "--prefix=dashboard")
+                    .out()
+                    .matches("(?s).*dashboard +offline.*"));
             node.kill9();
             try (FileChannel file = FileChannel.open(segment(node), StandardOpenOption.WRITE)) {
                 file.truncate(keptBytes);
@@ -69,7 +74,8 @@ class SpaceRecoveryTest {
     @Test
     void aPartitionWithoutALeaderHoldsBackOnlyItsOwnMessagesAndMayReturnShorter(@TempDir Path folder) throws Exception {
         int first = Ports.freeInARow(4);
-        try (RunningCluster cluster = RunningCluster.withPorts("--mqtt-port", folder, 3, first);
+        try (RunningCluster cluster =
+                        RunningCluster.withPorts(List.of("--mqtt-port"), folder, 3, first, DamageTest.NO_CHECKPOINTS);
                 MqttSocket device = connect(first, "device");
                 MqttSocket connected = connect(first, "connected")) {
             RunningNode fragile = cluster.node(3);
@@ -92,6 +98,10 @@ class SpaceRecoveryTest {
                 moving.payloads(2);
                 moving.disconnect();
             }
+            RunningCluster.await(
+                    "both messages at the connected client",
+                    () -> connected.arrived().size() >= 2,
+                    fragile);
             fragile.kill9();
             try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
                 file.truncate(keptBytes);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akkord.persistence.store.Content;
 import akkord.persistence.store.FolderStore;
 import akkord.persistence.store.ObjectStore;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import java.io.File;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -168,9 +170,12 @@ class StoreRestoreTest {
                             manifest, StandardCharsets.ISO_8859_1)
                     .contains("readers"));
             earlier = Files.readAllBytes(manifest);
+            String formerId = new TieredTopic(lost.servers, lost.admin, "events").id();
             lost.admin.deleteTopics(List.of("events")).all().get();
             lost.create("events", 1, 1, TIERED);
             lost.write("events", "new");
+            Eventually.holds("the former topic's objects are deleted", TieredTopic.PATIENCE, () -> objects(formerId, "")
+                    .isEmpty());
             Eventually.holds(
                     "the upload", TieredTopic.PATIENCE, () -> lost.offset("events", OffsetSpec.earliestLocal()) == 1);
             awaitReports();
@@ -214,14 +219,28 @@ class StoreRestoreTest {
                 if (number >= 0) bank.send(new ProducerRecord<>("ledger", 0, "credit", ""));
                 bank.send(new ProducerRecord<>("ledger", 1, number < 0 ? "fee" : "debit", ""));
                 bank.commitTransaction();
-                if (number == 4 || number == 19)
-                    for (int i = 0; i < 2; i++)
-                        filler.send(new ProducerRecord<>("ledger", number == 4 ? 1 : 0, "filler", LARGE))
-                                .get();
+                if (number != 4 && number != 19) continue;
+                // The markers must be in the segment that the fillers close.
+                int halves = 2 * (number + 1);
+                Eventually.holds(
+                        "the markers",
+                        TieredTopic.PATIENCE,
+                        () -> source.read("ledger").stream()
+                                        .filter(line -> line.key().matches("credit|debit"))
+                                        .count()
+                                == halves);
+                for (int i = 0; i < 2; i++)
+                    filler.send(new ProducerRecord<>("ledger", number == 4 ? 1 : 0, "filler", LARGE))
+                            .get();
             }
             node.run("mirror", "create", "bank", "--from", upstream.kafkaServer())
                     .succeeded();
             lost.awaitCopyOf(source, "ledger");
+            int records = source.read("ledger").size();
+            Eventually.holds(
+                    "the copy of both partitions",
+                    TieredTopic.PATIENCE,
+                    () -> lost.read("ledger").size() == records);
             lost.admin
                     .incrementalAlterConfigs(Map.of(
                             new ConfigResource(ConfigResource.Type.TOPIC, "ledger"),
@@ -246,8 +265,22 @@ class StoreRestoreTest {
         }
     }
 
-    /** Each partition's manifest and the node's report are renewed within a claim interval. */
+    /** Whether each partition's manifest names its last segment. The journal lists a segment before the manifest does. */
+    private boolean manifestsAreCurrent() throws IOException {
+        Map<Path, Long> lastBaseOffsets = new HashMap<>();
+        for (Path segment : objects("", ".log"))
+            lastBaseOffsets.put(
+                    segment.getParent(),
+                    Long.valueOf(segment.getFileName().toString().replaceFirst("-.*", "")));
+        for (var last : lastBaseOffsets.entrySet())
+            if (!Files.readString(Iterables.getLast(objects(last.getKey() + "/manifest-", ".json")))
+                    .contains("\"baseOffset\" : " + last.getValue() + ",")) return false;
+        return true;
+    }
+
+    /** Waits for the manifests of all uploads, and for the node's reports on them. */
     private void awaitReports() throws IOException {
+        Eventually.holds("the manifests", TieredTopic.PATIENCE, this::manifestsAreCurrent);
         Eventually.holds("a report", TieredTopic.PATIENCE, () -> !objects("progress", ".report")
                 .isEmpty());
         Path file = objects("progress", ".report").get(0);

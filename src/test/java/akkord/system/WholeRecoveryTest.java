@@ -283,7 +283,7 @@ class WholeRecoveryTest {
                             .get(JOBS)
                             .startOffset())
                     .isEqualTo(2);
-            new LevelThreeData(restored).checkAndContinue();
+            new LevelThreeData(restored).checkRestoredAndContinue();
             new LevelFourData(node, doors, restored, "").checkRestoredAndContinue();
         }
         try (Connection connection = Rabbit.factory(doors.amqp()).newConnection()) {

@@ -342,18 +342,18 @@ class LiveQueriesTest {
 
     @Test
     void alterRefusesToGoOnFromTotalsThatAreGoneOrMeanSomethingElse() throws Exception {
-        node.topic("bids", "{'n':9}", "{'n':100}");
-        Rows.run(sql, "CREATE VIEW bid_figure AS SELECT max(n) AS v FROM bids");
+        node.topic("tenders", "{'n':9}", "{'n':100}");
+        Rows.run(sql, "CREATE VIEW bid_figure AS SELECT max(n) AS v FROM tenders");
         Rows.run(sql, "CREATE LIVE QUERY top_bid AS SELECT v FROM bid_figure");
         awaitRows("SELECT v FROM top_bid", "100");
         String alter = "ALTER LIVE QUERY top_bid WITH (lateness = '1 second')";
 
-        Rows.run(sql, "CREATE OR REPLACE VIEW bid_figure AS SELECT count(n) AS v FROM bids");
+        Rows.run(sql, "CREATE OR REPLACE VIEW bid_figure AS SELECT count(n) AS v FROM tenders");
         assertThat(Rows.error(sql, alter).getMessage()).contains("have changed");
-        Rows.run(sql, "CREATE OR REPLACE VIEW bid_figure AS SELECT max(n) AS v FROM bids");
-        Rows.run(sql, "CREATE OR REPLACE TABLE bids (n text)");
+        Rows.run(sql, "CREATE OR REPLACE VIEW bid_figure AS SELECT max(n) AS v FROM tenders");
+        Rows.run(sql, "CREATE OR REPLACE TABLE tenders (n text)");
         assertThat(Rows.error(sql, alter).getMessage()).contains("have changed");
-        Rows.run(sql, "CREATE OR REPLACE TABLE bids (n numeric(12,2))");
+        Rows.run(sql, "CREATE OR REPLACE TABLE tenders (n numeric(12,2))");
         Rows.run(sql, alter);
         try (Admin admin = node.client.admin()) {
             admin.deleteTopic(Rows.of(sql, "SELECT relname FROM pg_class WHERE relname LIKE 'top_bid-totals-%'")
