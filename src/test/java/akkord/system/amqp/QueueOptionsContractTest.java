@@ -125,7 +125,8 @@ class QueueOptionsContractTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anUnusedQueueIsDeleted(boolean durable) throws Exception {
-        declare(durable, Map.of("x-expires", 500));
+        // Some of the temporary queues expire before the node has answered their declaration.
+        for (int count = durable ? 1 : 100; count > 0; count--) declare(durable, Map.of("x-expires", 1));
 
         Eventually.holds("the queue is gone", WITHIN, () -> !node.run("queue", "list", "--names")
                 .succeeded()

@@ -158,10 +158,18 @@ final class Topology {
                 request.passive() ? requireQueue(channel.state().queue(request.queue())) : createQueue(request);
         if (request.noWait() || (request.queue().isEmpty() && !request.passive()))
             return channel.then(queue, found -> declared(request, found.name(), 0, 0));
-        return channel.then(queue.thenCompose(found -> queues.describe(found.name())), found -> {
-            QueueCounts counts = found.counts();
-            declared(request, found.queue().name(), counts.ready(), counts.consumers());
-        });
+        return queue.thenCompose(found -> declaredWithCounts(request, found.name()));
+    }
+
+    /** A queue with a short {@code x-expires} may be gone before it is counted, but its declaration has succeeded. */
+    private CompletionStage<Void> declaredWithCounts(Method.QueueDeclare request, String name) {
+        return channel.then(queues.describe(name), found -> {
+                    QueueCounts counts = found.counts();
+                    declared(request, name, counts.ready(), counts.consumers());
+                })
+                .exceptionallyCompose(failure -> !request.passive() && Failures.isMissing(failure)
+                        ? channel.then(ChannelContext.DONE, now -> declared(request, name, 0, 0))
+                        : failedFuture(failure));
     }
 
     private CompletionStage<QueueInfo> createQueue(Method.QueueDeclare request) {
