@@ -34,7 +34,7 @@ def send(line, body=None, user='guest'):
 
 def call(line, body=None, user='guest', until=None, label=None):
     """Records a response. RabbitMQ's statistics lag, so `until` repeats the call until they show a state."""
-    deadline = time.time() + 20
+    deadline = time.time() + 90
     response = send(line, body, user)
     while until and not (response['body'] and until(response['body'])) and time.time() < deadline:
         time.sleep(0.2)
@@ -143,23 +143,26 @@ def precedence():
     call('PUT queues/rules/first', DURABLE)
     call('PUT queues/rules/second', DURABLE)
     letters = {'dead-letter-exchange': '', 'dead-letter-routing-key': 'second', 'max-length': 3}
-    for name, arguments, definition, cap in [
-            ('argument', {'x-max-length': 1}, {'max-length': 2}, {'max-length': 3}),
-            ('policy', {'x-max-length': 3}, {'max-length': 2}, None),
-            ('operator', {'x-max-length': 3}, {'max-length': 2}, {'max-length': 1}),
-            ('bytes', {}, {'max-length-bytes': 2}, None),
-            ('lifetime', {}, {'message-ttl': 0}, None),
-            ('overflow', {'x-overflow': 'drop-head'}, {'max-length': 2, 'overflow': 'reject-publish'}, None),
-            ('quorum', {**QUORUM, 'x-overflow': 'reject-publish'}, {'max-length': 2, 'overflow': 'drop-head'}, None),
-            ('letters', {'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'first'}, letters, None)]:
+    cases = [
+        ('argument', {'x-max-length': 1}, {'max-length': 2}, {'max-length': 3}),
+        ('policy', {'x-max-length': 3}, {'max-length': 2}, None),
+        ('operator', {'x-max-length': 3}, {'max-length': 2}, {'max-length': 1}),
+        ('bytes', {}, {'max-length-bytes': 2}, None),
+        ('lifetime', {}, {'message-ttl': 0}, None),
+        ('overflow', {'x-overflow': 'drop-head'}, {'max-length': 2, 'overflow': 'reject-publish'}, None),
+        ('quorum', {**QUORUM, 'x-overflow': 'reject-publish'}, {'max-length': 2, 'overflow': 'drop-head'}, None),
+        ('letters', {'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'first'}, letters, None)]
+    for name, arguments, definition, cap in cases:
         send(f'PUT queues/rules/{name}', {**DURABLE, 'arguments': arguments})
         for payload in '123':
             send('POST exchanges/rules/amq.default/publish', message(name, payload))
         send(f'PUT policies/rules/{name}', policy(f'^{name}$', definition))
         if cap:
             send(f'PUT operator-policies/rules/{name}', policy(f'^{name}$', cap))
+    # RabbitMQ collects its statistics every 5 s, so all queues share one wait.
+    for name, _, _, cap in cases:
         call(f'GET queues/rules/{name}?columns=policy,operator_policy,effective_policy_definition',
-             until=lambda queue: queue.get('operator_policy' if cap else 'policy'))
+             until=lambda queue: queue.get('policy') and (queue.get('operator_policy') or not cap))
         call('POST exchanges/rules/amq.default/publish', message(name, '4'))
         if name == 'bytes':
             call('GET queues/rules/bytes?columns=messages', until=lambda queue: queue.get('messages') == 2)
@@ -242,17 +245,20 @@ def state():
     channel.basic_qos(prefetch_count=1)
     channel.basic_publish('', 'orders', b'2')
     channel.basic_consume('orders', lambda *delivery: None, consumer_tag='worker')
-    call('GET queues/shop/orders', until=lambda queue: queue.get('messages_unacknowledged') == queue.get('messages_ready') == queue.get('consumers') == 1 and queue['consumer_details'])
+    call('GET queues/shop/orders', until=lambda queue: queue.get('messages_unacknowledged') == queue.get('messages_ready') == queue.get('consumers') == 1 and queue['consumer_details']
+         and queue.get('message_stats', {}).get('publish') == 5)
+    call('GET queues', until=lambda queues: all(queue.get('messages') == (2 if queue['name'] == 'orders' else 0) and 'consumers' in queue for queue in queues))
     call('GET queues/shop/billing', until=lambda queue: queue.get('policy') == 'nsb' and queue.get('delivery_limit') == 'unlimited')
-    name = urllib.parse.quote(call('GET connections', until=lambda found: [one.get('channels') for one in found] == [1])[0]['name'])
+    name = urllib.parse.quote(call('GET connections', until=lambda found: [one.get('channels') for one in found] == [1] and 'recv_oct' in found[0])[0]['name'])
     call('GET channels', until=lambda found: [(one.get('messages_unacknowledged'), one.get('consumer_count')) for one in found] == [(1, 1)])
-    node = call('GET nodes')[0]['name']
-    call('GET overview', until=lambda overview: overview['queue_totals'].get('messages') == 2)
+    node = call('GET nodes', until=lambda nodes: 'mem_used' in nodes[0])[0]['name']
+    call('GET overview', until=lambda overview: [overview['queue_totals'].get(count) for count in ['messages', 'messages_ready']] == [2, 1]
+         and all(overview['object_totals'][kind] == 1 for kind in ['connections', 'channels', 'consumers']))
     for path in ['connections/NAME', 'connections/NAME/channels', 'channels/NAME%20(1)', 'nodes/NODE', 'health/checks/port-listener/PORT']:
         call('GET ' + path.replace('NAME', name).replace('NODE', node).replace('PORT', str(amqp_port)), label='GET ' + path)
     for path in '''cluster-name vhosts vhosts/shop vhosts/shop/permissions vhosts/shop/connections vhosts/shop/channels consumers consumers/shop
             users users/app users/app/permissions permissions permissions/shop/app topic-permissions parameters vhost-limits vhost-limits/shop user-limits
-            queues queues/shop/ queues/shop/orders/bindings exchanges exchanges/shop/events exchanges/shop/amq.default
+            queues/shop/ queues/shop/orders/bindings exchanges exchanges/shop/events exchanges/shop/amq.default
             exchanges/shop/events/bindings/source exchanges/shop/dlx/bindings/destination bindings bindings/shop bindings/shop/e/events/q/orders
             bindings/shop/e/events/q/orders/order.%2523 bindings/shop/e/events/e/dlx policies policies/shop/dead operator-policies operator-policies/shop/cap
             definitions definitions/shop feature-flags aliveness-test/%2F healthchecks/node

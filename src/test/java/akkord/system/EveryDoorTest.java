@@ -3,6 +3,8 @@ package akkord.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.system.amqp.Rabbit;
+import akkord.system.amqp10.Jms;
 import akkord.system.http.Http;
 import akkord.system.mqtt.MqttSocket;
 import akkord.system.stomp.StompClient;
@@ -25,7 +27,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -96,9 +97,7 @@ class EveryDoorTest {
                         "{\"records\": [{\"value\": " + expect(records, "\"http " + when + "\"") + "}]}")
                 .succeeded();
 
-        ConnectionFactory rabbit = new ConnectionFactory();
-        rabbit.setHost(node.host());
-        rabbit.setPort(port("--amqp-port", node));
+        ConnectionFactory rabbit = Rabbit.factory(port("--amqp-port", node));
         try (var connection = rabbit.newConnection()) {
             Channel channel = connection.createChannel();
             channel.queueDeclare("jobs", true, false, false, Map.of());
@@ -111,7 +110,7 @@ class EveryDoorTest {
             channel.waitForConfirmsOrDie(WITHIN.toMillis());
         }
         try (JMSContext jms =
-                new JmsConnectionFactory("amqp://" + node.host() + ":" + rabbit.getPort()).createContext()) {
+                Jms.factory("amqp://" + node.host() + ":" + rabbit.getPort()).createContext()) {
             jms.createProducer().send(jms.createQueue("jobs"), expect(jobs, "jms " + when));
         }
         try (StompClient stomp = connectStomp(node)) {

@@ -152,7 +152,8 @@ final class JmsLoad implements AutoCloseable {
         for (int index = 0; index < nodes; index++)
             addresses.add("amqp://127.0.0.1:" + (firstPort + (firstNode + index) % nodes));
         Connection connection = new JmsConnectionFactory(addresses
-                        + "&failover.maxReconnectDelay=500&failover.nested.amqp.drainTimeout=0&jms.closeTimeout=2000")
+                        + "&failover.maxReconnectDelay=500&failover.nested.amqp.drainTimeout=0&jms.closeTimeout=2000"
+                        + "&jms.connectTimeout=" + Jms.WITHIN_MILLIS)
                 .createConnection();
         connections.add(connection);
         return Jms.started(connection);

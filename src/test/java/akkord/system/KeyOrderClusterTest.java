@@ -91,9 +91,9 @@ class KeyOrderClusterTest {
 
     @Test
     void anOperatorSeesReleasesAndSkipsTheBlockedKeyOfAGroup() throws Exception {
-        create("bills", Map.of());
         DeadLetterTopic.configure(admin, "bills", "share.delivery.count.limit", "2");
         run("group order bills --by key --at-delivery-limit hold");
+        create("bills", Map.of());
         write("bills", 1_001, number -> number < 1_000 ? "ann" : "bob");
         try (AkkordClient client =
                         new AkkordClient(ServerAddress.parse(cluster.node(2).server()), WITHIN);
@@ -356,11 +356,12 @@ class KeyOrderClusterTest {
         return accepted;
     }
 
+    /** Returns when every node knows the topic, and so also the earlier settings of groups. */
     private static void create(String topic, Map<String, String> settings) throws Exception {
+        DeadLetterTopic.configure(admin, topic, "share.auto.offset.reset", "earliest");
         admin.createTopics(List.of(new NewTopic(topic, 1, (short) 3).configs(settings)))
                 .all()
                 .get();
-        DeadLetterTopic.configure(admin, topic, "share.auto.offset.reset", "earliest");
     }
 
     private static void write(String topic, int count, IntFunction<String> key) {

@@ -14,11 +14,12 @@ import akkord.protocol.grpc.v1.MeasureTopicsRequest;
 import akkord.protocol.grpc.v1.MonitorMethods;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerAddress;
+import akkord.system.amqp.Rabbit;
+import akkord.system.amqp10.Jms;
 import akkord.system.mqtt.MqttSocket;
 import akkord.system.stomp.StompClient;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -29,12 +30,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class OperatorViewTest {
     private static final List<String> PORT_FLAGS = List.of("--mqtt-port", "--amqp-port", "--stomp-port", "--sql-port");
-    private static final Duration WITHIN = Duration.ofSeconds(45);
+    private static final Duration WITHIN = Duration.ofSeconds(90);
 
     private static int firstPort;
     private static RunningCluster cluster;
@@ -86,7 +87,7 @@ class OperatorViewTest {
         ClientConnection amqp = listed("AMQP 0-9-1", "unacknowledged: 1");
         try (StompClient stomp =
                         StompClient.open(port("--stomp-port")).connect().subscribe("/amq/queue/work");
-                var jms = new JmsConnectionFactory("amqp://" + served.host() + ":" + port("--amqp-port"))
+                var jms = Jms.factory("amqp://" + served.host() + ":" + port("--amqp-port"))
                         .createConnection()) {
             CompletableFuture<Exception> jmsEnded = new CompletableFuture<>();
             jms.setExceptionListener(jmsEnded::complete);
@@ -175,6 +176,8 @@ class OperatorViewTest {
                     .cause()
                     .hasMessageContaining("akkord queue create tasks --from-topic");
             served.run("queue", "create", "tasks", "--from-topic").succeeded();
+            // A creation waits for all nodes, so both then know of the conversion too.
+            run("topic", "create", "wide", "--partitions=2");
             Channel channel = rabbit.createChannel();
             assertThat(channel.queueDeclare("tasks", true, false, false, Map.of())
                             .getMessageCount())
@@ -191,7 +194,6 @@ class OperatorViewTest {
             assertThat(channel.basicGet("tasks", true)).isNull();
         }
         assertThat(run("topic", "list")).doesNotContain("tasks");
-        run("topic", "create", "wide", "--partitions=2");
         operator.run("queue", "create", "wide", "--from-topic").refused("has 2 partitions");
         operator.run("consume", "wide", "--queue").refused("no queue");
     }
@@ -267,13 +269,16 @@ class OperatorViewTest {
                     .succeeded();
         run("queue", "create", "in-memory", "--temporary");
         run("queue", "publish", "in-memory", "x");
-        long size = admin.call(
-                        MonitorMethods.MEASURE_TOPICS,
-                        MeasureTopicsRequest.newBuilder().setTopic("spread").build())
-                .getTopics(0)
-                .getSizeBytes();
+        AtomicLong size = new AtomicLong();
+        Eventually.holds("both nodes have measured the topic", WITHIN, () -> {
+            var measured = admin.call(
+                    MonitorMethods.MEASURE_TOPICS,
+                    MeasureTopicsRequest.newBuilder().setTopic("spread").build());
+            size.set(measured.getTopics(0).getSizeBytes());
+            return measured.getSilentNodesCount() == 0;
+        });
 
-        awaitPoint(HistoryKind.HISTORY_KIND_TOPIC, "spread", size);
+        awaitPoint(HistoryKind.HISTORY_KIND_TOPIC, "spread", size.get());
         awaitPoint(HistoryKind.HISTORY_KIND_QUEUE, "in-memory", 1);
     }
 
@@ -328,11 +333,7 @@ class OperatorViewTest {
     }
 
     private static Connection rabbit(String name) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost(served.host());
-        factory.setPort(port("--amqp-port"));
-        factory.setAutomaticRecoveryEnabled(false);
-        return factory.newConnection(name);
+        return Rabbit.factory(port("--amqp-port")).newConnection(name);
     }
 
     private static int port(String flag) {

@@ -122,7 +122,8 @@ class QueueAdminTest {
                 .forEach(QueueAdminTest::await);
 
         assertThat(replies.take(bodies.size())).isEqualTo(bodies);
-        assertThat(metrics(first)).contains("akkord_temporary_held_messages 300");
+        Eventually.holds("the metrics count the replies", AT_MOST, () -> metrics(first)
+                .contains("akkord_temporary_held_messages 300"));
         assertThat(second.run("topic", "list").out()).doesNotContain("amq.gen");
         assertThat(second.run("queue", "list").out()).containsPattern(name + " +exclusive +0 +300");
         second.run("queue", "purge", name).refused("exclusive");

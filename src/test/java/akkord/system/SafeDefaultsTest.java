@@ -138,6 +138,16 @@ class SafeDefaultsTest {
         assertThat(describe("late").partitions().get(0).replicas()).hasSize(3);
         for (String topic : List.of("early", STATE, RETAINED)) awaitThreeInSync(topic);
 
+        Eventually.holds(
+                "the journal has three voters",
+                PATIENCE,
+                () -> contents.admin
+                                .describeMetadataQuorum()
+                                .quorumInfo()
+                                .get()
+                                .voters()
+                                .size()
+                        == 3);
         first.stop();
 
         try (Connection connection = Rabbit.factory(SECOND_AMQP).newConnection()) {

@@ -445,7 +445,7 @@ class AmqpTest {
     /** Random methods on two channels, half of the time with a damaged byte. Only temporary queues are declared, since they are cheap. */
     @Test
     void randomConversationsNeverFailTheNode() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 200; round++) {

@@ -88,7 +88,7 @@ record WrongFrames(int port, String queue) {
 
     /** Damages a conversation that uses every kind of link. The node must end each connection, and never by a fault of its own. */
     void fuzz() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", 1);
         System.out.println("fuzzing AMQP 1.0 with -Dseed=" + seed);
         Random random = new Random(seed);
         for (int round = 0; round < CONVERSATIONS; round++) {

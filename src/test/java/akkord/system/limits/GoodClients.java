@@ -65,11 +65,19 @@ final class GoodClients {
 
     private void readInGroup(RunningNode node) {
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", node.kafkaServer(),
-                "group.id", "good",
-                "group.protocol", "consumer",
-                "fetch.max.wait.ms", 20,
-                "auto.offset.reset", "earliest");
+                "bootstrap.servers",
+                node.kafkaServer(),
+                "group.id",
+                "good",
+                "group.protocol",
+                "consumer",
+                "fetch.max.wait.ms",
+                20,
+                // The SQL query that follows sees only committed records.
+                "isolation.level",
+                "read_committed",
+                "auto.offset.reset",
+                "earliest");
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(TOPIC));
             List<String> values = new ArrayList<>();

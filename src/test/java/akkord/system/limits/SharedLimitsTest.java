@@ -282,6 +282,7 @@ class SharedLimitsTest {
     @Test
     @Order(5)
     void consumersThatNeverAcknowledge() throws Exception {
+        awaitEndOfEarlierConnections();
         int messages = 1_700 * (Integer.parseInt(HEAP.replace("m", "")) - 64);
         Channel channel = rabbit().createChannel();
         channel.queueDeclare("backlog", true, false, false, null);
@@ -329,6 +330,7 @@ class SharedLimitsTest {
     @Test
     @Order(8)
     void unfinishedCursorsOfSql() throws Exception {
+        awaitEndOfEarlierConnections();
         var sql = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + GoodClients.POSTGRES_PORT
                 + "/akkord?user=akkord&defaultRowFetchSize=1&localSocketAddress=127.0.0.2");
         careless.add(sql);
@@ -598,6 +600,17 @@ class SharedLimitsTest {
                 () -> node.timesLogged(kind.refusal().message()) > 0);
     }
 
+    /** The node needs a while for the thousands of connections or calls that the previous test has closed. */
+    private static void awaitEndOfEarlierConnections() {
+        Eventually.holds("the earlier connections have freed their memory", Rabbit.WITHIN, () -> {
+            Scrape now = Scrape.of(node);
+            double held = 0;
+            for (String pool : List.of("http_connections", "kafka_connections", "door_connections", "calls"))
+                held += now.sum("akkord_memory_held_bytes{area=\"heap\",pool=\"" + pool + "\"");
+            return held < now.sum("akkord_memory_budget_bytes{area=\"heap\"") / 4;
+        });
+    }
+
     private static void awaitPoolOfConnections(double fraction) {
         Eventually.holds("the consumers have their share", Rabbit.WITHIN, () -> {
             Scrape now = Scrape.of(node);
@@ -608,6 +621,7 @@ class SharedLimitsTest {
 
     /** The careless client has a loopback address of its own, as if it ran on another host. */
     private void connectUntilRefused(int port, String request, String success) throws IOException {
+        awaitEndOfEarlierConnections();
         for (int count = 0; count < 20_000; count++) {
             Socket socket = new Socket("127.0.0.1", port, InetAddress.getByName("127.0.0.2"), 0);
             careless.add(socket);

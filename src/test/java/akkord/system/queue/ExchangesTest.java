@@ -19,6 +19,7 @@ import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.exchange.ExchangeType;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
+import akkord.protocol.grpc.v1.AlterQueueRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteRecordsRequest;
@@ -27,6 +28,7 @@ import akkord.protocol.grpc.v1.GroupSummary;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.queue.CopyId;
@@ -438,25 +440,21 @@ class ExchangesTest {
 
     @Test
     void anUnusedDelayQueueStaysUntilItsDeadLettersAreCopied() throws Exception {
-        Map<String, Object> delay = Map.of(
-                "x-message-ttl",
-                100,
-                "x-expires",
-                200,
-                "x-dead-letter-exchange",
-                "",
-                "x-dead-letter-routing-key",
-                "narrow-jobs");
+        Map<String, Object> delay =
+                Map.of("x-message-ttl", 100, "x-dead-letter-exchange", "", "x-dead-letter-routing-key", "narrow-jobs");
+
         client.queue("narrow-jobs", true, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
         client.queue("delay", true, delay);
         for (String job : List.of("1", "2", "3")) client.publish("", "delay", job);
+        expireWhenUnused("delay", 200);
         client.queue("witness", true, Map.of("x-expires", 1_000));
         Eventually.holds("a younger queue has expired", WITHIN, () -> await(client.queues.find("witness"))
                 .isEmpty());
 
         Inbox inbox = new Inbox(client.queues, "narrow-jobs", 10);
 
-        assertThat(inbox.accept(3)).containsExactly("1", "2", "3");
+        // Later letters may pass one that the full queue has refused.
+        assertThat(inbox.accept(3)).containsExactlyInAnyOrder("1", "2", "3");
         Eventually.holds("the delay queue is deleted", WITHIN, () -> await(client.queues.find("delay"))
                 .isEmpty());
     }
@@ -474,17 +472,14 @@ class ExchangesTest {
                     Map.of(
                             "x-message-ttl",
                             100,
-                            "x-expires",
-                            1_000,
                             "x-dead-letter-exchange",
                             "",
                             "x-dead-letter-routing-key",
                             "held-jobs"));
-            Inbox keepsInUse = new Inbox(client.queues, "held-delay", 1);
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("held-delay", "aborted")).get();
             client.publish("", "held-delay", "job");
-            await(keepsInUse.subscription.close());
+            expireWhenUnused("held-delay", 1_000);
             client.queue("held-witness", true, Map.of("x-expires", 4_000));
             Eventually.holds("a younger queue has expired", WITHIN, () -> await(client.queues.find("held-witness"))
                     .isEmpty());
@@ -915,6 +910,16 @@ class ExchangesTest {
         assertThat(new Inbox(client.queues, "ended-out", 5).accept(1)).containsExactly("later");
         staying.settle(kept, Outcome.ACK);
         assertThat(staying.accept(1)).containsExactly("b");
+    }
+
+    /** Sets {@code x-expires} later than the declaration, so that the queue cannot expire before it has its messages. */
+    private static void expireWhenUnused(String queue, long millis) {
+        await(node.logIn("admin")
+                .service(QueueAdmin.class)
+                .alter(AlterQueueRequest.newBuilder()
+                        .setName(queue)
+                        .putSet("unused-ms", Long.toString(millis))
+                        .build()));
     }
 
     private List<String> forwardedUntilLast(String queue) {

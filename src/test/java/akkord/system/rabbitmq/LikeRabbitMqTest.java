@@ -132,6 +132,17 @@ class LikeRabbitMqTest {
             }
             Eventually.holds(
                     "the source has its messages back", Rabbit.WITHIN, () -> source.messageCount("moved") >= 200);
+            // A publish that the node has yet to refuse would take the room of the first get, out of order.
+            Eventually.holds(
+                    "the node has only the test's connection",
+                    Rabbit.WITHIN,
+                    () -> node.run("exchange", "connections")
+                                    .succeeded()
+                                    .out()
+                                    .lines()
+                                    .filter(line -> line.contains("AMQP 0-9-1"))
+                                    .count()
+                            == 1);
             GetResponse first = destination.basicGet("moved", true);
             assertThat(first.getEnvelope().getExchange() + " "
                             + first.getEnvelope().getRoutingKey() + " "

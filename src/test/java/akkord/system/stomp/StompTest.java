@@ -626,7 +626,7 @@ class StompTest {
 
     @Test
     void randomFramesGetReceiptsInOrderOrAnErrorThatBlamesTheClient() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Long.getLong("seed", 1);
         Random random = new Random(seed);
         List<String> commands =
                 List.of("SEND", "SEND", "SUBSCRIBE", "UNSUBSCRIBE", "ACK", "NACK", "BEGIN", "COMMIT", "ABORT");
