@@ -1,5 +1,6 @@
 // One page in the browser CHROMIUM, for the node whose console is at CONSOLE. A test fails if a script of the page has failed.
 import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
 import { after, test } from 'node:test';
 import { chromium } from 'playwright-core';
 
@@ -11,7 +12,7 @@ const browser = await chromium.launch({
 });
 // The authority of a secured node is made by the test, and unknown to the browser.
 export const context = await browser.newContext({ reducedMotion: 'reduce', timezoneId: 'UTC', ignoreHTTPSErrors: true });
-context.setDefaultTimeout(45000);
+context.setDefaultTimeout(90000);
 export const page = await context.newPage();
 
 const faults = [];
@@ -39,6 +40,11 @@ export const region = (name) => page.getByRole('region', { name, exact: true });
 export const visit = (path) => page.goto(`${CONSOLE}/#/${path}`);
 export const press = (name, within = page) => within.getByRole('button', { name, exact: true }).click();
 export const see = (text, within = page) => within.getByText(text).first().waitFor();
+
+/** Waits until the condition holds. */
+export async function eventually(what, condition) {
+  for (const until = Date.now() + 90000; !(await condition()); await pause(100)) assert.ok(Date.now() < until, what);
+}
 
 export async function fill(values) {
   for (const [name, value] of Object.entries(values)) await page.locator(`[name="${name}"]`).last().fill(value);

@@ -1,7 +1,7 @@
 // The node of FeaturesInSightTest. An AMQP worker rejects every message of the queue `jobs`, whose dead letters go to `failed`.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { dialog, fill, page, post, press, region, screenshot, see, step, submit, visit } from './browser.js';
+import { dialog, eventually, fill, page, post, press, region, screenshot, see, step, submit, visit } from './browser.js';
 
 const row = (name) => page.getByRole('row', { name });
 const follow = (name) => page.getByRole('link', { name, exact: true }).first().click();
@@ -53,8 +53,8 @@ step('graphs have their history when the page opens', async () => {
   for (const [path, title] of Object.entries(charts)) {
     const [section, name = ''] = path.split('/');
     const kind = `HISTORY_KIND_${section.replace(/s$/, '').toUpperCase()}`;
-    const { points } = await (await post('Monitor/History', JSON.stringify({ kind, name }))).json();
-    assert.ok(points.length > 1, path);
+    const history = async () => (await post('Monitor/History', JSON.stringify({ kind, name }))).json();
+    await eventually(`${path} has a history`, async () => (await history()).points?.length > 1);
     await visit(path);
     await region(title).getByRole('img').waitFor();
     await screenshot(`history-${section}`);

@@ -1,6 +1,6 @@
 // The node has the topics sales and salaries. The user admin may do everything; clerk may read sales, and describe the group audit.
 import assert from 'node:assert/strict';
-import { CONSOLE, dialog, fill, page, post, press, region, see, step, submit, visit } from './browser.js';
+import { CONSOLE, dialog, eventually, fill, page, post, press, region, see, step, submit, visit } from './browser.js';
 
 const api = async (method, request = {}) => {
   const answer = await post(method, JSON.stringify(request), as('admin'));
@@ -18,7 +18,7 @@ step('numbers are only of what one may describe', async () => {
   const offsets = [{ topic: 'sales' }, { topic: 'salaries' }];
   for (const name of ['audit', 'payroll']) assert.ok((await post('Groups/SetOffsets', JSON.stringify({ name, offsets }), as('admin'))).ok);
   const text = async (method, user, body = '{}') => (await post(`Monitor/${method}`, body, as(user))).text();
-  for (const until = Date.now() + 60000; !(await text('MeasureGroups', 'admin')).includes('payroll');) assert.ok(Date.now() < until);
+  await eventually('the groups are measured', async () => (await text('MeasureGroups', 'admin')).includes('payroll'));
   for (const method of ['MeasureTopics', 'MeasureGroups']) {
     assert.match(await text(method, 'clerk'), /sales/);
     assert.doesNotMatch(await text(method, 'clerk'), /salaries|payroll/);

@@ -11,5 +11,7 @@ step('a mirror is promoted with the rest of its site', async () => {
   await screenshot('promoted');
   await submit('Done');
   await visit('queues/of-the-site');
+  await see(/^1wait for a consumer/);
+  await press('Reload');
   await see('waiting job');
 });

@@ -90,6 +90,9 @@ class CompanyLoginsTest {
                 "sasl.kerberos.service.name=kafka",
                 "sasl.kerberos.principal.to.local.rules=RULE:[2:$1-$2](.*-batch)s/-batch//,DEFAULT",
                 "akkord.cluster.secret=" + SecuredSettings.CLUSTER_SECRET,
+                // The clients do not reconnect, so a node that pauses must not count as failed.
+                "akkord.failover.grace=8s",
+                "akkord.authentication.jwks-timeout=1m",
                 "akkord.security.audit-topic=true",
                 "akkord.security.first-user.name=admin",
                 "akkord.security.first-user.password-file="

@@ -2,11 +2,11 @@ package akkord.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.system.amqp.Rabbit;
 import akkord.system.kafka.Debian;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -94,9 +94,7 @@ class ExamplesTest {
         assertThat(lines("bob "))
                 .containsExactly(
                         "bob reserve: done", failed("bob", 1), failed("bob", 2), failed("bob", 3), "bob notify: done");
-        ConnectionFactory amqp = new ConnectionFactory();
-        amqp.setUri("amqp://127.0.0.1:" + AMQP_PORT);
-        try (Connection connection = amqp.newConnection()) {
+        try (Connection connection = Rabbit.factory(AMQP_PORT).newConnection()) {
             var channel = connection.createChannel();
             Eventually.holds("the dead letter has arrived", AT_MOST, () -> channel.messageCount("failed-jobs") == 1);
             GetResponse letter = channel.basicGet("failed-jobs", true);

@@ -101,6 +101,9 @@ class MqttFailoverTest {
                 moved.publish("door/state", "closed", 1, true);
                 RunningCluster.signal(cluster.node(3), "CONT");
                 assertThat(old.response().type).isIn(Packet.DISCONNECT, Packet.CLOSED);
+                // Until then the other nodes would end the sessions of its new clients.
+                await("node 3 is up again", () -> cluster.others().stream()
+                        .allMatch(node -> RunningCluster.upAt(node) == NODES));
                 try (MqttSocket woken = connect(3, client("woken"))) {
                     woken.publish("door/end", "end", 1, true);
                 }
@@ -112,8 +115,10 @@ class MqttFailoverTest {
             for (int node = 1; node <= NODES; node++) cluster.node(node).awaitReady();
             for (int node = 1; node <= NODES; node++)
                 try (MqttSocket late = connect(node, client("late" + node)).subscribe("#", 1)) {
-                    assertThat(late.payloads(2)).containsExactly("end", "closed");
-                    assertThat(late.message().payload.length()).isEqualTo(large.length());
+                    // The message of a partition that has no leader yet comes later than the others.
+                    assertThat(late.payloads(3))
+                            .map(payload -> payload.equals(large) ? "large" : payload)
+                            .containsExactlyInAnyOrder("end", "closed", "large");
                 }
         }
     }
@@ -180,7 +185,10 @@ class MqttFailoverTest {
                 int node = Math.floorMod(attempt, NODES);
                 try (MqttSocket socket = MqttSocket.open(firstPort + node)) {
                     Packet ack = socket.tryConnect(client(getName()).persistent());
-                    if (ack.type != Packet.CONNACK || ack.code() != 0) continue;
+                    if (ack.type != Packet.CONNACK || ack.code() != 0) {
+                        Pause.of(Duration.ofMillis(50));
+                        continue;
+                    }
                     assertThat(ack.isSessionPresent || !hasSession)
                             .as("%s keeps its session", getName())
                             .isTrue();

@@ -42,6 +42,8 @@ class MutualTlsGrpcTest {
                 "ssl.principal.mapping.rules=RULE:^CN=(.*),O=Tests$/$1/",
                 "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users=User:writer",
+                // A node that pauses must keep its partition.
+                "akkord.failover.grace=8s",
                 "default.replication.factor=2",
                 "min.insync.replicas=2",
                 "num.partitions=2");

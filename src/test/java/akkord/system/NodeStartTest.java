@@ -131,7 +131,8 @@ class NodeStartTest {
 
     /** A start that ends by itself. */
     private Outcome start(String... options) {
-        List<String> arguments = new ArrayList<>(List.of("start", "--data=" + folder.resolve("data")));
+        List<String> arguments =
+                new ArrayList<>(List.of("start", "--data=" + folder.resolve("data"), "--kafka-port=0"));
         boolean clusterPort = false;
         for (String option : options) clusterPort |= option.startsWith("--cluster-port");
         if (!clusterPort) arguments.add("--cluster-port=0");

@@ -52,7 +52,9 @@ final class QueriedRecords {
     }
 
     private void byAnyCondition() {
-        node.run("topic", "create", "searched", "--partitions", "3").succeeded();
+        // The records have timestamps of 1970.
+        node.run("topic", "create", "searched", "--partitions", "3", "--config=retention.ms=-1")
+                .succeeded();
         List<String> codecs = List.of("none", "gzip", "snappy", "lz4", "zstd");
         codecs.forEach(codec -> write("searched", codec));
 

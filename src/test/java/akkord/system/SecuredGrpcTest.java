@@ -93,7 +93,8 @@ class SecuredGrpcTest {
             awaitLogged(half.getLocalPort() + " to the gRPC port: it did not finish its handshake");
         }
         assertThat(Files.readAllLines(folder.resolve("node.log")))
-                .filteredOn(Pattern.compile("secret-of-|eyJ|Basic [^o]| ERROR ").asPredicate())
+                .filteredOn(Pattern.compile("secret-of-|Basic [^o]| ERROR |" + TokenIssuer.TOKEN_PATTERN)
+                        .asPredicate())
                 .isEmpty();
     }
 

@@ -32,6 +32,7 @@ class SingleSignOnTest {
                         folder.resolve("node"),
                         "--secure=" + folder.resolve("secure"),
                         "-Dakkord.authentication.directory.timeout=30s",
+                        "-Dakkord.authentication.jwks-timeout=30s",
                         OIDC + "issuer=" + keycloak.issuer(),
                         OIDC + "client-id=akkord",
                         OIDC + "client-secret=secret+of:the-client",

@@ -83,12 +83,15 @@ class SpaceTest {
             "-Dbroker.sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512",
             "-Dbroker.authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "-Dbroker.super.users=User:ANONYMOUS;User:" + ROOT,
+            // The clients do not reconnect, so a node that pauses must not count as failed.
+            "-Dakkord.failover.grace=8s",
             "-Dbroker.space.joined=false"
         });
         kafka = Map.of("bootstrap.servers", cluster.node(2).kafkaServer());
         admin = Admin.create(kafka);
         for (String user : List.of(ROOT, "device", "reader", "writer"))
             SecuredSettings.addUser(admin, user, SpaceClients.PASSWORD);
+        run("user", "group", "add", "fleet", "device");
         run("acl", "allow", "*", "create,read", "--topic", "amq.gen-*");
         run("acl", "allow", "reader", "read", "--topic", "amq.topic");
         run("acl", "allow", "writer", "write", "--topic", "mqtt");
@@ -206,7 +209,6 @@ class SpaceTest {
 
     @Test
     void rulesAndAclsGiveTheSameRightsAtEveryDoor() throws Exception {
-        run("user", "group", "add", "fleet", "device");
         run("space", "rule", "allow", "own/%u/#", "--for-group", "fleet");
         run("space", "rule", "deny", "own/+/secret", "--for-user", "reader");
         for (Protocol each : ALL) {

@@ -10,6 +10,8 @@ import akkord.protocol.security.authentication.JsonHttp;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ClientSecurity;
 import akkord.sharding.client.ServerAddress;
+import akkord.system.amqp.Rabbit;
+import akkord.system.amqp10.Jms;
 import akkord.system.mqtt.MqttSocket;
 import com.rabbitmq.client.ConnectionFactory;
 import java.io.IOException;
@@ -34,7 +36,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.function.Executable;
 
 /** One user's open connection at every door, each with an action that needs a right on the names that begin with the user's name. */
@@ -108,9 +109,9 @@ final class UserConnections implements AutoCloseable {
 
     void amqpAndStomp(int amqpPort, int stompPort) throws Exception {
         String queue = user + "-jobs";
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri("amqp://" + user + ":" + password + "@127.0.0.1:" + amqpPort);
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = Rabbit.factory(amqpPort);
+        factory.setUsername(user);
+        factory.setPassword(password);
         var channel = kept(factory.newConnection()).createChannel();
         channel.queueDeclare(queue, true, false, false, Map.of());
         actions.put("AMQP 0-9-1", () -> channel.basicGet(queue, true));
@@ -120,7 +121,7 @@ final class UserConnections implements AutoCloseable {
                 .basicConsume(queue, true, (tag, message) -> {}, ended::complete, (tag, why) -> ended.complete(why));
         subscriptions.put("AMQP 0-9-1", ended);
 
-        var jms = kept(new JmsConnectionFactory("amqp://127.0.0.1:" + amqpPort).createConnection(user, password))
+        var jms = kept(Jms.factory("amqp://127.0.0.1:" + amqpPort).createConnection(user, password))
                 .createSession();
         var sender = jms.createProducer(jms.createQueue(queue));
         actions.put("AMQP 1.0", () -> sender.send(jms.createTextMessage("job")));
@@ -141,7 +142,7 @@ final class UserConnections implements AutoCloseable {
 
     java.sql.Statement sql(int port) throws SQLException {
         var statement = kept(DriverManager.getConnection(
-                        "jdbc:postgresql://127.0.0.1:" + port + "/akkord", user, password))
+                        "jdbc:postgresql://127.0.0.1:" + port + "/akkord?sslResponseTimeout=90000", user, password))
                 .createStatement();
         actions.put("PostgreSQL", () -> statement.execute("SELECT count(*) FROM " + user));
         return statement;

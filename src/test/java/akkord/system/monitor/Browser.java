@@ -11,6 +11,8 @@ import java.util.Map;
 /** Headless Chromium, driven by one of the scripts in {@code src/test/clients/console}. */
 public final class Browser {
 
+    private static final int MINUTES_MAX = 10;
+
     private Browser() {}
 
     /** Fails unless all tests of the script pass. */
@@ -29,7 +31,7 @@ public final class Browser {
                         node.kafkaServer()));
         command.environment().put("SCREENSHOTS", System.getProperty("akkord.screenshots", ""));
         command.environment().putAll(environment);
-        Ran ran = Ran.of(command);
+        Ran ran = Ran.of(command, new byte[0], MINUTES_MAX);
         assertThat(ran.exitCode()).as("%s%s", ran, node.logTail()).isZero();
         assertThat(ran.out()).containsPattern("pass [1-9]");
     }

@@ -12,11 +12,11 @@ import akkord.system.Akkord;
 import akkord.system.Eventually;
 import akkord.system.Ports;
 import akkord.system.RunningNode;
+import akkord.system.amqp.Rabbit;
 import akkord.system.mqtt.MqttSocket;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,11 +122,7 @@ class FeaturesInSightTest {
     @Test
     @Order(1)
     void anOperatorWorksWithClientsQueuesAndGraphs() throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost("127.0.0.1");
-        factory.setPort(amqpPort);
-        factory.setAutomaticRecoveryEnabled(false);
-        Connection worker = factory.newConnection("thumbnail-worker");
+        Connection worker = Rabbit.factory(amqpPort).newConnection("thumbnail-worker");
         try (MqttSocket device = MqttSocket.open(mqttPort)
                 .connect(MqttSocket.client("thermostat-17"))
                 .subscribe("plant/#", 1)) {

@@ -843,6 +843,13 @@ class MqttTest {
 
         assertThat(listed.read().code()).isEqualTo(0x98);
         assertThat(watcher.payloads(1)).containsExactly("gone");
+        // The node stores the session once more after its will, which would overwrite an earlier end.
+        Eventually.holds("the will is stored as published", WITHIN, () -> admin.call(
+                        MqttMethods.LIST_CLIENTS,
+                        ListMqttClientsRequest.newBuilder().setPrefix("listed").build())
+                .getClients(0)
+                .getWillTopic()
+                .isEmpty());
         node.run("mqtt", "kick", "listed", "--end-session").succeeded();
         assertThat(connect(client("listed").persistent()).connAck().isSessionPresent)
                 .isFalse();
@@ -860,7 +867,7 @@ class MqttTest {
                                 .call(
                                         MqttMethods.LIST_CLIENTS,
                                         ListMqttClientsRequest.newBuilder()
-                                                .setPrefix("bulk-")
+                                                .setPrefix("bulk")
                                                 .build())
                                 .getClientsList()
                                 .stream()

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.door.amqp.v10.codec.Codec;
 import akkord.protocol.door.amqp.v10.codec.Frame;
-import akkord.protocol.security.tls.TlsContexts;
-import akkord.protocol.security.tls.TlsSettings;
 import akkord.system.Ports;
 import akkord.system.RunningNode;
 import akkord.system.amqp10.Jms;
@@ -20,7 +18,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -29,6 +26,8 @@ import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.security.SaslCode;
 import org.apache.qpid.protonj2.types.security.SaslInit;
 import org.apache.qpid.protonj2.types.security.SaslOutcome;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,32 +44,44 @@ class Amqp10LoginTest {
     private static final String AUTHORIZER =
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
-    private final int port = Ports.free();
+    private static final int SASL_PORT = Ports.free();
+    private static final int CERTIFICATE_PORT = Ports.free();
 
-    @Test
-    void aTokenIsThePasswordOfAnEmptyUser(@TempDir Path folder) throws Exception {
-        SecuredSettings settings = new SecuredSettings(folder);
-        try (RunningNode node = RunningNode.start(folder.resolve("node"), settings.option(), "--amqp-port=" + port)) {
-            SSLContext tls = tls(settings, Map.of());
+    private static SecuredSettings settings;
+    private static RunningNode node;
 
-            assertThat(logIn(tls, settings.issuer().token(ADMIN)))
-                    .as(node.logTail())
-                    .isEqualTo(SaslCode.OK);
-            assertThat(logIn(tls, "no-token")).isEqualTo(SaslCode.AUTH);
-        }
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        settings = new SecuredSettings(folder);
+        node = RunningNode.start(
+                folder.resolve("node"),
+                settings.option(
+                        AUTHORIZER,
+                        "listener.security.protocol.map=MAIN:SASL_SSL,MUTUAL:SSL",
+                        "listener.name.mutual.ssl.client.auth=required",
+                        "super.users=User:CN=owner,O=Tests"),
+                "--amqp-listeners=MAIN://127.0.0.1:" + SASL_PORT + ",MUTUAL://127.0.0.1:" + CERTIFICATE_PORT);
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
     }
 
     @Test
-    void externalTakesTheUserFromTheCertificate(@TempDir Path folder) throws Exception {
-        SecuredSettings settings = new SecuredSettings(folder);
-        String option = settings.option(
-                AUTHORIZER,
-                "listener.security.protocol.map=MAIN:SSL",
-                "ssl.client.auth=required",
-                "super.users=User:CN=owner,O=Tests");
-        try (RunningNode node = RunningNode.start(folder.resolve("node"), option, "--amqp-port=" + port);
-                Connection owner = connect(settings, "owner");
-                Connection stranger = connect(settings, "stranger")) {
+    void aTokenIsThePasswordOfAnEmptyUser() throws Exception {
+        SSLContext tls = settings.authority().context(Map.of());
+
+        assertThat(logIn(tls, settings.issuer().token(ADMIN)))
+                .as(node.logTail())
+                .isEqualTo(SaslCode.OK);
+        assertThat(logIn(tls, "no-token")).isEqualTo(SaslCode.AUTH);
+    }
+
+    @Test
+    void externalTakesTheUserFromTheCertificate() throws Exception {
+        try (Connection owner = connect("owner");
+                Connection stranger = connect("stranger")) {
             assertThat(owner.createSession().createTemporaryQueue())
                     .as(node.logTail())
                     .isNotNull();
@@ -84,7 +95,7 @@ class Amqp10LoginTest {
         SaslInit plain = new SaslInit()
                 .setMechanism(Symbol.valueOf("PLAIN"))
                 .setInitialResponse(new Binary(("\0\0" + token).getBytes(StandardCharsets.UTF_8)));
-        try (Socket socket = tls.getSocketFactory().createSocket("127.0.0.1", port)) {
+        try (Socket socket = tls.getSocketFactory().createSocket("127.0.0.1", SASL_PORT)) {
             socket.setSoTimeout((int) Jms.WITHIN_MILLIS);
             header.concat(Frame.of(Frame.SASL, 0, Codec.SASL.encode(plain)).bytes())
                     .writeTo(socket.getOutputStream());
@@ -100,16 +111,12 @@ class Amqp10LoginTest {
         }
     }
 
-    private Connection connect(SecuredSettings settings, String user) throws Exception {
+    private Connection connect(String user) throws Exception {
         String keys = settings.authority().issue(user).store().toString();
-        JmsConnectionFactory factory = Jms.factory("amqps://127.0.0.1:" + port, "amqp.saslMechanisms=EXTERNAL");
-        factory.setSslContext(tls(settings, Map.of("ssl.keystore.type", "PEM", "ssl.keystore.location", keys)));
+        JmsConnectionFactory factory =
+                Jms.factory("amqps://127.0.0.1:" + CERTIFICATE_PORT, "amqp.saslMechanisms=EXTERNAL");
+        factory.setSslContext(
+                settings.authority().context(Map.of("ssl.keystore.type", "PEM", "ssl.keystore.location", keys)));
         return Jms.started(factory.createConnection());
-    }
-
-    private static SSLContext tls(SecuredSettings settings, Map<String, String> keys) {
-        Map<String, String> all = new HashMap<>(keys);
-        all.put("ssl.truststore.location", settings.authority().certificate().toString());
-        return TlsContexts.of(TlsSettings.of(all::get)).current().context();
     }
 }

@@ -37,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("faults")
 class DirectoryServersTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final String PATIENT = "directory.timeout=1m";
     private static OpenLdap ldap;
 
     @BeforeAll
@@ -194,7 +193,6 @@ class DirectoryServersTest {
     }
 
     private static Authenticator checks(String... more) {
-        return ListenerChecks.of(
-                Stream.concat(ldap.settings().stream(), Stream.of(PATIENT)).toList(), more);
+        return ListenerChecks.of(ldap.settings(), more);
     }
 }

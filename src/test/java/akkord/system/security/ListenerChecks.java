@@ -28,7 +28,7 @@ final class ListenerChecks {
     static Authenticator of(List<String> settings, String... more) {
         Map<String, String> broker =
                 new HashMap<>(Map.of("listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT"));
-        Map<String, String> own = new HashMap<>();
+        Map<String, String> own = new HashMap<>(Map.of("directory.timeout", "1m", "jwks-timeout", "1m"));
         Stream.concat(settings.stream(), Stream.of(more))
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> (pair[0].startsWith("sasl.") ? broker : own).put(pair[0], pair[1]));

@@ -117,6 +117,10 @@ public final class OpenLdap implements AutoCloseable {
     /** Freezes the server until the result is closed. */
     public AutoCloseable freeze() {
         signal("STOP");
+        // The other threads run on until one has been scheduled and has taken the signal.
+        Path status = Path.of("/proc/" + server.process().pid() + "/status");
+        Eventually.holds("slapd is frozen", Duration.ofMinutes(1), () -> Files.readString(status)
+                .contains("(stopped)"));
         return () -> signal("CONT");
     }
 

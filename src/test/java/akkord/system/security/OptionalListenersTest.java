@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.system.Ports;
 import akkord.system.RunningNode;
+import akkord.system.amqp.Rabbit;
+import akkord.system.amqp10.Jms;
 import akkord.system.mqtt.Bytes;
 import akkord.system.mqtt.MqttSocket;
 import akkord.system.stomp.StompClient;
@@ -153,8 +155,7 @@ class OptionalListenersTest {
 
     @Test
     void eachAmqpPortChecksLoginsByItsOwnRules() throws Exception {
-        ConnectionFactory rabbit = new ConnectionFactory();
-        rabbit.setUri("amqp://guest:guest@" + at("amqp PLAINTEXT"));
+        ConnectionFactory rabbit = Rabbit.factory(PORTS.get("amqp PLAINTEXT"));
         rabbit.newConnection().close();
         rabbit.useSslProtocol(tls);
         rabbit.setPort(PORTS.get("amqp MAIN"));
@@ -162,14 +163,14 @@ class OptionalListenersTest {
         rabbit.setUsername(ADMIN);
         rabbit.setPassword(ADMIN_PASSWORD);
         rabbit.newConnection().close();
-        try (var anonymous = new JmsConnectionFactory("amqp://" + at("amqp PLAINTEXT")).createConnection()) {
+        try (var anonymous = Jms.factory("amqp://" + at("amqp PLAINTEXT")).createConnection()) {
             anonymous.start();
         }
     }
 
     @Test
     void jmsWorksOverWebSocket() {
-        JmsConnectionFactory qpid = new JmsConnectionFactory("amqpwss://" + at("amqp MAIN+ws"));
+        JmsConnectionFactory qpid = Jms.factory("amqpwss://" + at("amqp MAIN+ws"));
         qpid.setSslContext(tls);
         try (JMSContext jms = qpid.createContext(ADMIN, ADMIN_PASSWORD)) {
             var queue = jms.createTemporaryQueue();
@@ -188,7 +189,10 @@ class OptionalListenersTest {
     }
 
     private static void logInToSql(String listener, String mode) throws SQLException {
-        DriverManager.getConnection("jdbc:postgresql://" + at(listener) + "/akkord?sslmode=" + mode, "reader", "secret")
+        DriverManager.getConnection(
+                        "jdbc:postgresql://" + at(listener) + "/akkord?sslResponseTimeout=90000&sslmode=" + mode,
+                        "reader",
+                        "secret")
                 .close();
     }
 

@@ -10,8 +10,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akkord.protocol.security.tls.TlsContexts;
-import akkord.protocol.security.tls.TlsSettings;
 import akkord.system.Ports;
 import akkord.system.RunningNode;
 import akkord.system.amqp.Rabbit;
@@ -28,7 +26,6 @@ import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.LongStringHelper;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +54,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class SecuredAmqpTest {
 
     private static final int PORT = Ports.free();
+    private static final int CERTIFICATE_PORT = Ports.free();
     private static final String AUTHORIZER =
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
@@ -69,8 +67,12 @@ class SecuredAmqpTest {
         settings = new SecuredSettings(folder);
         node = RunningNode.start(
                 folder.resolve("node"),
-                settings.option(AUTHORIZER, "super.users=User:" + ADMIN),
-                "--amqp-port=" + PORT);
+                settings.option(
+                        AUTHORIZER,
+                        "listener.security.protocol.map=MAIN:SASL_SSL,MUTUAL:SSL",
+                        "listener.name.mutual.ssl.client.auth=required",
+                        "super.users=User:CN=owner,O=Tests;User:" + ADMIN),
+                "--amqp-listeners=MAIN://127.0.0.1:" + PORT + ",MUTUAL://127.0.0.1:" + CERTIFICATE_PORT);
         admin = Admin.create(settings.admin(node.kafkaServer()));
     }
 
@@ -202,25 +204,16 @@ class SecuredAmqpTest {
     }
 
     @Test
-    void externalTakesTheUserFromTheCertificate(@TempDir Path folder) throws Exception {
-        SecuredSettings mutual = new SecuredSettings(folder);
-        int port = Ports.free();
-        String option = mutual.option(
-                AUTHORIZER,
-                "listener.security.protocol.map=MAIN:SSL",
-                "ssl.client.auth=required",
-                "super.users=User:CN=owner,O=Tests");
-        try (RunningNode other = RunningNode.start(folder.resolve("node"), option, "--amqp-port=" + port)) {
-            for (String user : List.of("owner", "stranger")) {
-                String keys = mutual.authority().issue(user).store().toString();
-                ConnectionFactory factory =
-                        encrypted(port, mutual, Map.of("ssl.keystore.type", "PEM", "ssl.keystore.location", keys));
-                factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
-                try (Connection connection = factory.newConnection()) {
-                    assertThat(refusal(connection, Channel::queueDeclare))
-                            .as(other.logTail())
-                            .startsWith(user.equals("owner") ? "no refusal" : "403");
-                }
+    void externalTakesTheUserFromTheCertificate() throws Exception {
+        for (String user : List.of("owner", "stranger")) {
+            String keys = settings.authority().issue(user).store().toString();
+            ConnectionFactory factory =
+                    encrypted(CERTIFICATE_PORT, Map.of("ssl.keystore.type", "PEM", "ssl.keystore.location", keys));
+            factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
+            try (Connection connection = factory.newConnection()) {
+                assertThat(refusal(connection, Channel::queueDeclare))
+                        .as(node.logTail())
+                        .startsWith(user.equals("owner") ? "no refusal" : "403");
             }
         }
     }
@@ -240,18 +233,15 @@ class SecuredAmqpTest {
     }
 
     private static Connection connect(String user, String password) throws Exception {
-        ConnectionFactory factory = encrypted(PORT, settings, Map.of());
+        ConnectionFactory factory = encrypted(PORT, Map.of());
         factory.setUsername(user);
         factory.setPassword(password);
         return factory.newConnection();
     }
 
-    private static ConnectionFactory encrypted(int port, SecuredSettings node, Map<String, String> keys) {
-        Map<String, String> tls = new HashMap<>(keys);
-        tls.put("ssl.truststore.location", node.authority().certificate().toString());
+    private static ConnectionFactory encrypted(int port, Map<String, String> keys) {
         ConnectionFactory factory = Rabbit.factory(port);
-        factory.useSslProtocol(
-                TlsContexts.of(TlsSettings.of(tls::get)).current().context());
+        factory.useSslProtocol(settings.authority().context(keys));
         return factory;
     }
 }

@@ -121,7 +121,7 @@ class SecuredListenersTest {
             half.rest();
             awaitLogged(half.localPort() + ": it has not finished its handshake and login");
         }
-        assertThat(log()).doesNotContain("secret-of-", "eyJ", " ERROR ");
+        assertThat(log()).doesNotContain("secret-of-", " ERROR ").doesNotContainPattern(TokenIssuer.TOKEN_PATTERN);
         try (Stream<Path> files = Files.walk(folder.resolve("node"))) {
             for (Path file : files.filter(Files::isRegularFile).toList())
                 assertThat(Files.readString(file, ISO_8859_1).contains("secret-of-"))

@@ -24,6 +24,9 @@ public final class TokenIssuer {
     public static final String NAME = "issuer-of-the-tests";
     public static final String AUDIENCE = "akkord";
 
+    /** Matches the header or the claims of a token. A random id may contain {@code eyJ} too, but is shorter. */
+    public static final String TOKEN_PATTERN = "eyJ[\\w-]{30}";
+
     private final PublicJsonWebKey key;
 
     public TokenIssuer() throws JoseException {
