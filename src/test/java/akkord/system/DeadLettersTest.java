@@ -144,6 +144,7 @@ class DeadLettersTest {
             ConsumerRecord<String, String> b = records.get(1);
             assertThat(b.key()).isEqualTo("key-b");
             assertThat(header(b, "own")).isEqualTo("b");
+            assertThat(header(b, "akkord-copy-of")).contains("/share-");
             assertThat(header(b, "__dlq.errors.topic")).isEqualTo("orders");
             assertThat(header(b, "__dlq.errors.partition")).isEqualTo("0");
             assertThat(header(b, "__dlq.errors.offset")).isEqualTo("1");

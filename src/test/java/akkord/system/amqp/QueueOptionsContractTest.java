@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -105,6 +106,22 @@ class QueueOptionsContractTest {
         assertThat(consume(channel, dead, true).bodies(1)).containsExactly("b");
         send(connection.createChannel(), "", name, "dropped without confirms");
         assertThat(drain(channel, name)).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aQueueThatRejectsTakesItsLimitAndItsConsumersPrefetchOfABurst(boolean durable) throws Exception {
+        declare(durable, Map.of("x-max-length", 3, "x-overflow", "reject-publish"));
+        Channel worker = connection.createChannel();
+        worker.basicQos(10);
+        var inbox = consume(worker, name, false);
+        List<String> burst = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
+
+        send(channel, "", name, burst.toArray(String[]::new));
+
+        assertThat(channel.waitForConfirms(WITHIN.toMillis())).isFalse();
+        assertThat(inbox.bodies(10)).isEqualTo(burst.subList(0, 10));
+        assertThat(drain(channel, name)).isEqualTo(burst.subList(10, 13));
     }
 
     @ParameterizedTest

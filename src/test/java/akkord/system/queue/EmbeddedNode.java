@@ -1,5 +1,6 @@
 package akkord.system.queue;
 
+import akka.actor.typed.ActorSystem;
 import akkord.protocol.services.access.Credentials;
 import akkord.protocol.services.access.LoginRequest;
 import akkord.protocol.services.client.Client;
@@ -108,5 +109,9 @@ final class EmbeddedNode implements AutoCloseable {
         public CompletionStage<?> drain() {
             return CompletableFuture.allOf();
         }
+    }
+
+    ActorSystem<?> system() {
+        return services.system();
     }
 }

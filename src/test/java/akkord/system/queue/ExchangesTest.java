@@ -29,6 +29,7 @@ import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.ListGroupsRequest;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.QueueAdmin;
+import akkord.protocol.grpc.v1.RedriveQueueRequest;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.queue.CopyId;
@@ -676,6 +677,30 @@ class ExchangesTest {
                         recordsEverIn("copies-rerouted", 2),
                         recordsEverIn("copies-deleted", 2)))
                 .containsExactly(21L, 21L, 21L);
+    }
+
+    @Test
+    void aRedriveThatIsRunAgainDoublesNoMessageOfATemporaryQueue() {
+        for (boolean durable : List.of(true, false)) {
+            String source = client.queue("interrupted-" + durable, false, PLAIN);
+            String target = client.queue("redriven-" + durable, durable, PLAIN);
+            // Together they need several batches, and so a transaction.
+            String large = "x".repeat(300_000);
+            for (String body : List.of(large, large, "last")) client.publish("", source, body);
+            QueueDelivery stored = await(client.queues.browse(source, 0, 1)).get(0);
+            await(client.queues.publish(target, List.of(stored.message().asCopy(stored.redriveId(source)))));
+
+            await(node.logIn("admin")
+                    .service(QueueAdmin.class)
+                    .redrive(RedriveQueueRequest.newBuilder()
+                            .setName(source)
+                            .setTo(target)
+                            .build())
+                    .run(node.system()));
+
+            assertThat(client.ready(source)).isEmpty();
+            assertThat(await(client.queues.describe(target)).counts().ready()).isEqualTo(3);
+        }
     }
 
     private void publishCopies(int count) {

@@ -112,6 +112,20 @@ class SecuredStompTest {
                 .contains("refused principal=\"User:nobody\""));
     }
 
+    @Test
+    void aCommitHasTheChecksOfAProducer() throws Exception {
+        SecuredSettings.addUser(admin, "committer", "secret");
+        try (StompClient owner = asAdmin().send("/queue/guarded", "");
+                StompClient other = open().connect("login:committer", "passcode:secret")) {
+            other.call("BEGIN", "transaction:t").send("/log/guarded", "", "transaction:t");
+            owner.call("BEGIN", "transaction:t").send("/log/guarded", "", "user-id:committer", "transaction:t");
+
+            assertThat(other.request("COMMIT", "", "transaction:t").header("code"))
+                    .isEqualTo("PERMISSION_DENIED");
+            assertThat(owner.request("COMMIT", "", "transaction:t").body()).contains("user-id");
+        }
+    }
+
     private static void assertDenied(String command, String... headers) throws IOException {
         try (StompClient client = open().connect("login:nobody", "passcode:secret")) {
             Received response = client.request(command, "", headers);

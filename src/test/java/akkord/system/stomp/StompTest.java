@@ -394,6 +394,27 @@ class StompTest {
     }
 
     @Test
+    void aCommitStoresItsMessagesForTopicsAndQueuesTogetherOrNotAtAll() {
+        StompClient direct = connect().subscribe("/exchange/amq.direct/atomic");
+        Function<String, StompClient> sent = body -> connect()
+                .call("BEGIN", "transaction:t")
+                .send("/log/atomic-log", body, "akkord-key:k", "transaction:t")
+                .send("/exchange/amq.direct/atomic", body, "transaction:t")
+                .send("/queue/atomic", body, "transaction:t");
+
+        StompClient refused =
+                sent.apply("rolled back").send("/log/atomic-log", "", "akkord-partition:99", "transaction:t");
+        assertError(refused.request("COMMIT", "", "transaction:t"), "NOT_FOUND", "99");
+        sent.apply("committed").call("COMMIT", "transaction:t");
+
+        for (StompClient reader : List.of(
+                direct,
+                connect().subscribe("/log/atomic-log", "x-stream-offset:first"),
+                connect().subscribe("/queue/atomic")))
+            assertThat(reader.bodies(1)).containsExactly("committed");
+    }
+
+    @Test
     void framesThatArriveBeforeTheSocketClosesAreCarriedOut() {
         StompClient hasty = connect();
         List<String> bodies =

@@ -101,12 +101,16 @@ public final class CopyLedger implements Decider<LedgerEvent, LedgerState> {
         Predicate<TopicId> exists = image.topicNames()::containsKey;
         List<LedgerEvent> events = new ArrayList<>();
         List<Runnable> replies = new ArrayList<>();
+        boolean confirms = false;
         for (Object message : messages) {
             if (message instanceof LedgerMessage.Command command) {
                 LedgerEvent.Claimed claimed = new LedgerEvent.Claimed(command.claim(), image.version());
                 ClaimReply reply =
                         exists.test(command.claim().topic()) ? state.claim(claimed) : new ClaimReply.Unavailable();
-                if (reply instanceof ClaimReply.Granted) events.add(claimed);
+                if (reply instanceof ClaimReply.Granted
+                        || (reply instanceof ClaimReply.Noted noted && noted.changedLedger())) events.add(claimed);
+                // A successor may have an open write that this actor does not know.
+                confirms |= reply instanceof ClaimReply.Noted;
                 replies.add(() -> command.replyTo().tell(reply));
             } else if (message == Reminder.IDLE_CHECK) {
                 events.addAll(state.sweep(image.version(), exists));
@@ -114,7 +118,7 @@ public final class CopyLedger implements Decider<LedgerEvent, LedgerState> {
                 self.checkIdleIn(SWEEP_INTERVAL);
             }
         }
-        return DecidedWrite.of(events, () -> replies.forEach(Runnable::run));
+        return DecidedWrite.of(events, () -> replies.forEach(Runnable::run)).confirmedIf(confirms);
     }
 
     @Override

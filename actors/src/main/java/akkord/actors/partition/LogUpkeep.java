@@ -1,5 +1,6 @@
 package akkord.actors.partition;
 
+import akka.actor.typed.ActorRef;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.actors.partition.storage.StorageRefusals;
@@ -13,7 +14,10 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionCommand.DeleteRecords;
 import akkord.protocol.partition.PartitionCommand.DeleteRecordsResult;
+import akkord.protocol.partition.PartitionMessage;
+import akkord.protocol.time.SteadyTime;
 import java.io.IOException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class LogUpkeep {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogUpkeep.class);
+    private static final Duration REPORT_RETRY_PAUSE = Duration.ofMillis(200);
 
     private final Replica replica;
     private final ReplicaLog log;
@@ -35,7 +40,14 @@ final class LogUpkeep {
 
     void sweep(OwnMessage.Sweep due) throws DamagedLogException {
         switch (due) {
-            case SEGMENTS -> clean();
+            case SEGMENTS -> {
+                clean();
+                reportCopies();
+            }
+            case COPIES_REPORTED -> {
+                replica.publish();
+                clean();
+            }
             case PRODUCERS -> expireProducers();
             case PRODUCERS_CHECKPOINT -> log.checkpointProducers();
             case COMPACTION_PROGRESS -> replica.step(new ReplicaEvent.Compacted(log.compactionProgress()));
@@ -47,7 +59,9 @@ final class LogUpkeep {
             LocalPartition handle = replica.context.registry().handle(replica.partition);
             log.clean(
                     replica.context.nowMillis(),
-                    Math.min(replica.lastStableOffset(), handle == null ? 0 : handle.heldFrom()));
+                    Math.min(
+                            replica.lastStableOffset(),
+                            handle == null ? 0 : Math.min(handle.heldFrom(), replica.copiesHeldFrom())));
             replica.step(new ReplicaEvent.LogStartMoved(log.logStartOffset()));
         } catch (DamagedLogException damaged) {
             throw damaged;
@@ -57,6 +71,14 @@ final class LogUpkeep {
                     .setCause(trouble)
                     .log("could not delete or roll old segments; will retry");
         }
+    }
+
+    private void reportCopies() {
+        if (replica.copiesHeldFrom() == Long.MAX_VALUE) return;
+        ActorRef<PartitionMessage> self = replica.actor.getSelf();
+        replica.reportCopies().thenAccept(isReported -> {
+            if (isReported) self.tell(OwnMessage.Sweep.COPIES_REPORTED);
+        });
     }
 
     private void expireProducers() {
@@ -72,10 +94,28 @@ final class LogUpkeep {
         Refusal why = delete.followsSource() ? null : refusalOfMirror();
         if (why == null) why = refuseDelete(before, settings);
         ReplicaTier.Term term = replica.tier.term();
-        if (why == null && term != null)
+        if (why == null && before > replica.copiesHeldFrom())
+            why = repeatAfterReport(
+                    new DeleteRecords(before, delete.deadlineMillis(), delete.followsSource(), delete.replyTo()));
+        else if (why == null && term != null)
             tiers.deleteRecords(term, new DeleteRecords(before, delete.deadlineMillis(), delete.replyTo()));
         else if (why == null) why = deleteBelow(before, delete);
         if (why != null) Replies.send(delete.replyTo(), new DeleteRecordsResult(log.logStartOffset(), why));
+    }
+
+    /** Reports the log's copies, and then sends the request to this replica again. Returns a refusal once its deadline has passed. */
+    private @Nullable Refusal repeatAfterReport(DeleteRecords delete) {
+        if (SteadyTime.millis() > delete.deadlineMillis())
+            return new Refusal(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "the controller's node has not noted the dead letters and forwarded records in " + replica.partition
+                            + " yet; retry");
+        ActorRef<PartitionMessage> self = replica.actor.getSelf();
+        replica.reportCopies().thenAccept(isReported -> {
+            if (isReported) self.tell(delete);
+            else replica.actor.scheduleOnce(REPORT_RETRY_PAUSE, self, delete);
+        });
+        return null;
     }
 
     private @Nullable Refusal refusalOfMirror() {

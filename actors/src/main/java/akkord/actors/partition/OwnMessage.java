@@ -96,6 +96,8 @@ sealed interface OwnMessage extends PartitionMessage.Internal {
     enum Sweep implements OwnMessage {
         /** Applies retention and rolls by age; retries a log that could not be opened. */
         SEGMENTS,
+        /** Applies retention again, after {@link UnreportedCopies} has released records. */
+        COPIES_REPORTED,
         /** Expires idle producers. */
         PRODUCERS,
         /** Checkpoints the producer state. */

@@ -7,6 +7,7 @@ import akkord.actors.tier.Tiers;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.queue.ledger.LedgerAccess;
 import akkord.protocol.time.SteadyTime;
 import akkord.protocol.transaction.TransactionAccess;
 import java.time.Clock;
@@ -30,9 +31,10 @@ public record PartitionContext(
         Replication replication,
         LostRecords lostRecords,
         Supplier<TransactionAccess> transactions,
-        Tiers tiers) {
+        Tiers tiers,
+        LedgerAccess copies) {
 
-    /** For a node without tiered storage. */
+    /** For a node without tiered storage and without a copy ledger. */
     public PartitionContext(
             int nodeId,
             ReplicaLogs logs,
@@ -55,7 +57,8 @@ public record PartitionContext(
                 replication,
                 lostRecords,
                 transactions,
-                Tiers.NONE);
+                Tiers.NONE,
+                LedgerAccess.NONE);
     }
 
     /** For a standalone node, without replication or transactions. */

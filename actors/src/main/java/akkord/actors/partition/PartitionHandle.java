@@ -18,6 +18,7 @@ final class PartitionHandle implements LocalPartition {
     private volatile PartitionView view;
     private volatile long highWatermarkToKeep;
     private volatile long followersStartOffset;
+    private volatile long copiesHeldFrom = Long.MAX_VALUE;
     private volatile CompactionProgress ownCompaction = CompactionProgress.NONE;
     private volatile CompactionProgress compaction = CompactionProgress.NONE;
 
@@ -51,6 +52,15 @@ final class PartitionHandle implements LocalPartition {
     @Override
     public long heldFrom() {
         return registry.heldFrom(view());
+    }
+
+    @Override
+    public long retainedFrom() {
+        return Math.min(heldFrom(), copiesHeldFrom);
+    }
+
+    void holdCopiesFrom(long offset) {
+        copiesHeldFrom = offset;
     }
 
     /** @param watermarkToKeep the part of the view's high watermark that may be checkpointed */

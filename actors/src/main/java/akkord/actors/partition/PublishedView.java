@@ -94,4 +94,8 @@ final class PublishedView {
     void deregister() {
         registry.remove(handle);
     }
+
+    void holdCopiesFrom(long offset) {
+        handle.holdCopiesFrom(offset);
+    }
 }

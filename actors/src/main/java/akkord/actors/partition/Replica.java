@@ -29,6 +29,9 @@ import akkord.protocol.partition.LogReader;
 import akkord.protocol.partition.PartitionMessage;
 import akkord.protocol.time.SteadyTime;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Drives a replica's core: {@link #step} gives it an event, publishes its new state, and runs its effects. The classes that run
@@ -50,6 +53,7 @@ final class Replica {
     private final FollowerEffects follower;
     private final WakeTimer timer;
     private ReplicaCore core;
+    private @Nullable UnreportedCopies copies;
 
     Replica(PartitionContext context, TopicPartition partition, ActorContext<PartitionMessage> actor) {
         this.context = context;
@@ -96,6 +100,16 @@ final class Replica {
         return log.lastStableOffset(core.state());
     }
 
+    /** See {@link UnreportedCopies#heldFrom}. */
+    long copiesHeldFrom() {
+        return copies == null ? Long.MAX_VALUE : copies.heldFrom(core.state().leaderEpoch());
+    }
+
+    /** See {@link UnreportedCopies#report}. Needs an open log. */
+    CompletionStage<Boolean> reportCopies() {
+        return Objects.requireNonNull(copies).report(view.partition().view());
+    }
+
     /** Replaces the core by a new one, after the log was deleted or set aside. */
     void resetCore() {
         core = newCore(context, partition);
@@ -104,6 +118,7 @@ final class Replica {
     /** Takes over a log that has just been opened. Its view is published together with the replica's role. */
     void opened(ReplicaLog newLog, ReplicaEvent.Assigned role) {
         log.opened(newLog);
+        copies = new UnreportedCopies(newLog, context.copies());
         timer.reset();
         readers.logEndsAt(newLog.logEndOffset());
         core.on(logOpened(newLog), SteadyTime.millis());
@@ -153,6 +168,7 @@ final class Replica {
     void publish() {
         TopicId topicId = assignment.topicId();
         LogReader reader = tier.reader(core.state(), topicId, view.partition(), log.get());
+        if (tier.isEnabled()) view.holdCopiesFrom(copiesHeldFrom());
         view.publish(
                 core,
                 lastStableOffset(),

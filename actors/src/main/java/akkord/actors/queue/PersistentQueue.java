@@ -16,6 +16,9 @@ import akkord.actors.queue.core.QueueSnapshot;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
+import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.StateAccount;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.Incarnation;
 import akkord.protocol.metadata.MetadataImage;
@@ -55,6 +58,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
     private final TopicId queue;
     private final Runnable passivate;
     private final TimerMemory timers;
+    private final StateAccount copyMemory;
     private final QueueCore core;
     private final KeyOrderLog keyLog = new KeyOrderLog();
     private final UnansweredRequests<KeeperCommand> unanswered = new UnansweredRequests<>(PersistentQueue::refuse);
@@ -80,6 +84,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         this.queue = queue;
         this.passivate = passivate;
         this.timers = new TimerMemory(self);
+        this.copyMemory = NodeMemory.state(self.actor().getSystem()).open(StateKind.TOPICS);
         this.core = new QueueCore(context.settings().limits(), this::hasProcessEnded, now());
     }
 
@@ -142,6 +147,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
     @Override
     public void stopped() {
         timers.release();
+        copyMemory.close();
         unanswered.refuseAll();
     }
 
@@ -206,6 +212,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         if (config != null) core.tick(now());
         MetadataImage image = context.metadata().get();
         if (config != null && image.allows(Feature.QUEUE_COPIES)) core.forgetSources(image.topicNames()::containsKey);
+        copyMemory.set(core.copyBytes());
         long idleTicks = context.settings().passivateAfter().toMillis()
                 / context.settings().limits().tickMillis();
         boolean isUnparked = hasEventsSinceSnapshot && config != null && !core.isForgotten();

@@ -65,7 +65,7 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
         this.passivate = passivate;
         this.timers = new TimerMemory(self);
         this.limits = context.limits().apply(key);
-        this.core = new ShareCore(() -> limits);
+        this.core = new ShareCore(() -> limits, context.newLetterSeries());
         this.commands = new ShareCommands(core, unanswered, context.clock());
         this.letterLog = new LetterLog(key);
     }
@@ -220,7 +220,7 @@ final class PersistentShare implements Decider<ShareEvent, ShareCore> {
     private void copy(ShareEffect.CopyLetters letters) {
         ActorRef<Object> ref = self.ref();
         context.letters()
-                .copy(key, letters.letters())
+                .copy(key, letters.letters(), letters.numbers())
                 .thenAccept(copied -> ref.tell(new LettersCopied(letters.copy(), copied)));
     }
 

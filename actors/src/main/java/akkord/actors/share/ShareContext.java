@@ -6,9 +6,11 @@ import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.RecordKeys;
 import akkord.protocol.share.ShareKey;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The dependencies shared by a node's keepers.
@@ -19,6 +21,7 @@ import java.util.function.LongSupplier;
  *     archived
  * @param delays finds delayed records, for groups that honour them
  * @param keys reads the ordering keys, for groups that have them
+ * @param newLetterSeries gives a random number for a series of dead letters; empty below feature level 5
  */
 public record ShareContext(
         ShareSettings settings,
@@ -26,9 +29,10 @@ public record ShareContext(
         LongSupplier clock,
         DeadLetters letters,
         DelayedRecords delays,
-        RecordKeys keys) {
+        RecordKeys keys,
+        Supplier<OptionalLong> newLetterSeries) {
 
-    /** For keepers whose groups honour no delay headers and have no order by key. */
+    /** For keepers whose groups honour no delay headers and have no order by key, and whose dead letters have no numbers. */
     public ShareContext(
             ShareSettings settings, Function<ShareKey, ShareLimits> limits, LongSupplier clock, DeadLetters letters) {
         this(
@@ -38,6 +42,7 @@ public record ShareContext(
                 letters,
                 (partition, from, recordsMax) ->
                         CompletableFuture.completedFuture(new DelayedRecords.Scan(from, List.of())),
-                (partition, from, source) -> CompletableFuture.completedFuture(new RecordKeys.Scan(from, List.of())));
+                (partition, from, source) -> CompletableFuture.completedFuture(new RecordKeys.Scan(from, List.of())),
+                OptionalLong::empty);
     }
 }

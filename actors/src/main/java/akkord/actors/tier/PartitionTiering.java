@@ -103,7 +103,7 @@ final class PartitionTiering {
         if (view.log() != leader.log() || leader.log().isClosed()) return;
         context.metadata().image().topic(key.topic()).ifPresent(this::reportChanges);
         List<TierEffect> effects = core.next(
-                new LeaderLog(view, leader.log().local(), leader.partition().heldFrom()),
+                new LeaderLog(view, leader.log().local(), leader.partition().retainedFrom()),
                 leader.settings(),
                 context.clock().millis());
         // A former leader's log may have been truncated while the core read it.

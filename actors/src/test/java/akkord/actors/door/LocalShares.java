@@ -41,7 +41,7 @@ final class LocalShares implements ShareAccess {
                 ShareSettings.from(config.getConfig("akkord.share")),
                 group -> LIMITS,
                 System::currentTimeMillis,
-                (share, letters) -> new CompletableFuture<>());
+                (share, letters, numbers) -> new CompletableFuture<>());
     }
 
     private ActorRef<ShareCommand> keeper(ShareKey share) {

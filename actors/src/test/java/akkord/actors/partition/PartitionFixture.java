@@ -9,6 +9,7 @@ import akkord.actors.partition.replication.ControllerChannel;
 import akkord.actors.partition.replication.LostRecords;
 import akkord.actors.partition.replication.Replication;
 import akkord.actors.partition.storage.SegmentLogs;
+import akkord.actors.tier.Tiers;
 import akkord.persistence.log.LogBounds;
 import akkord.persistence.log.LogEnvironment;
 import akkord.protocol.config.BrokerSettings;
@@ -31,6 +32,7 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.partition.PendingFetch;
+import akkord.protocol.queue.ledger.LedgerAccess;
 import akkord.protocol.replica.ReplicaFetchers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,6 +86,8 @@ final class PartitionFixture implements AutoCloseable {
 
     /** Reports are not answered until it is complete. */
     volatile CompletableFuture<Void> reportGate = CompletableFuture.completedFuture(null);
+
+    volatile LedgerAccess copyLedger = LedgerAccess.NONE;
 
     private final AtomicInteger answeredTwice = new AtomicInteger();
     final ActorRef<PartitionCommand> partition;
@@ -141,7 +145,9 @@ final class PartitionFixture implements AutoCloseable {
                 new SetClock(),
                 new Replication(ReplicaFetchers.NONE, new Granting()),
                 new Ledger(),
-                () -> coordinators);
+                () -> coordinators,
+                Tiers.NONE,
+                claim -> copyLedger.ask(claim));
         partition = kit.spawn(Partition.create(context, PARTITION), Partition.dispatcher());
     }
 

@@ -31,6 +31,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.queue.ledger.LedgerAccess;
 import akkord.protocol.transaction.TransactionAccess;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -92,7 +93,8 @@ final class ReplicaNode implements AutoCloseable, ControllerAccess, ClusterEvent
                 new Replication(fetchers, cluster.controller(id)),
                 LostRecords.UNHEARD,
                 () -> TransactionAccess.NONE,
-                tiers == null ? Tiers.NONE : tiers);
+                tiers == null ? Tiers.NONE : tiers,
+                LedgerAccess.NONE);
         door = new TestDoor(id, registry, image, this, null, null, cluster.settings(), LogFolders.only(data))
                 .open(config);
     }

@@ -85,11 +85,11 @@ class ShareKeeperTest {
                 key -> new ShareLimits(
                         2_000, 2, lockMillis, true, 100, settings.letters().limits(true)),
                 () -> System.currentTimeMillis() + pausedMillis,
-                this::copy);
+                (key, letters, numbers) -> copy(letters));
         return kit.spawn(ShareKeeper.create(context, KEY, self -> slept.getRef().tell("sleep")));
     }
 
-    private CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters) {
+    private CompletionStage<Copied> copy(List<DeadLetter> letters) {
         copied.add(letters);
         long count = letters.stream().mapToLong(DeadLetter::count).sum();
         Refusal none = new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic");
@@ -247,10 +247,21 @@ class ShareKeeperTest {
                 new ShareEvent.Changed(stretches, letters),
                 new ShareEvent.Changed(stretches, List.of()),
                 new ShareSnapshot(3, stretches, letters, null),
-                new ShareSnapshot(3, stretches, letters, null, null, null, null, new byte[] {0, 6}),
+                new ShareSnapshot(3, stretches, letters, null, null, null, null, new byte[] {0, 6}, null),
                 new ShareEvent.ReadAhead(3, 9, List.of(new Span(3, 2))),
                 new ShareSnapshot(
                         3, stretches, letters, new ShareEvent.Held(List.of(new HeldStretch(5, 6, 2, "m", 1_000)), 7)),
+                new ShareEvent.LettersNumbered(-5),
+                new ShareSnapshot(
+                        0,
+                        List.of(),
+                        List.of(),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        new ShareSnapshot.LetterNumbers(-5, List.of(3L), 4)),
                 new ShareEvent.LettersDone(7)))
             assertThat(crossed(each)).usingRecursiveComparison().isEqualTo(each);
         Object without = new ShareEvent.Changed(stretches, List.of());

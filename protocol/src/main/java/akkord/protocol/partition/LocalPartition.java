@@ -34,4 +34,9 @@ public interface LocalPartition {
     default long heldFrom() {
         return Long.MAX_VALUE;
     }
+
+    /** As {@link #heldFrom}, for the retention of a tiered partition, which also keeps the copies that the copy ledger may not know. */
+    default long retainedFrom() {
+        return heldFrom();
+    }
 }

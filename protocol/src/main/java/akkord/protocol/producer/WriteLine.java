@@ -47,6 +47,11 @@ public final class WriteLine<W> {
         return List.of();
     }
 
+    /** Takes back the last writes of a batch, which become the next batch. */
+    public void postpone(List<W> rest) {
+        halves.addFirst(List.copyOf(rest));
+    }
+
     /** Returns the batch, followed by all writes that were waiting. */
     public List<W> abandon(List<W> batch) {
         List<W> all = new ArrayList<>(batch);

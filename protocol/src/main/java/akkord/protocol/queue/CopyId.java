@@ -25,6 +25,9 @@ public record CopyId(String source, long number, long doneBelow) {
 
     public static final ByteString HEADER_NAME = ByteString.copyFromUtf8(HEADER);
 
+    /** Begins the source of a message that a redrive moves. */
+    static final String REDRIVE = "redrive:";
+
     private static final Pattern TEXT = Pattern.compile("(\\S{1,100}) (\\d{1,18}) (\\d{1,18})");
 
     private static final Pattern IN_PARTITION = Pattern.compile("([\\w-]{22}-\\d{1,9})/.*");
@@ -32,6 +35,16 @@ public record CopyId(String source, long number, long doneBelow) {
     /** Names a source whose numbers are offsets of the partition. A log that gives an offset to a second message needs a new series. */
     public static String sourceIn(TopicIdPartition partition, String series) {
         return partition + "/" + series;
+    }
+
+    /** Returns the id of a message that a redrive moves. A redrive takes messages in any order, so each is a source of its own. */
+    public static CopyId ofRedrive(String fingerprint) {
+        return new CopyId(REDRIVE + fingerprint, 0, 0);
+    }
+
+    /** Whether the message stays in its queue if the destination is full, and never becomes the destination's dead letter. */
+    public boolean comesFromRedrive() {
+        return source.startsWith(REDRIVE);
     }
 
     /** Returns the partition of a source that {@link #sourceIn} has named. */

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The copies that a queue or topic has received, at about one bit each, until their source has finished them. Not thread-safe. */
 public final class SeenCopies {
@@ -17,7 +18,7 @@ public final class SeenCopies {
     /** So many of the latest sources in each existing partition are never forgotten: those of a leader and of its predecessor. */
     private static final int SOURCES_PER_PARTITION = 2;
 
-    /** So many other sources are kept, such as deleted queues, whose copies a frozen node may still send. */
+    /** So many other sources are kept, such as deleted queues, whose copies a frozen node may still send. So are as many messages of redrives. */
     private static final int OTHER_SOURCES = 1_000;
 
     private static final int NEW_SOURCES_PER_SEARCH = 100;
@@ -77,15 +78,19 @@ public final class SeenCopies {
         if (bySource.size() < searchAtSize) return List.of();
         Map<TopicIdPartition, Integer> counts = new HashMap<>();
         List<String> others = new ArrayList<>();
+        List<String> redriven = new ArrayList<>();
         for (String source : Lists.reverse(List.copyOf(bySource.keySet()))) {
             TopicIdPartition partition = CopyId.partitionOf(source).orElse(null);
-            if (partition == null
+            if (source.startsWith(CopyId.REDRIVE)) redriven.add(source);
+            else if (partition == null
                     || !exists.test(partition.topic())
                     || counts.merge(partition, 1, Integer::sum) > SOURCES_PER_PARTITION) others.add(source);
         }
-        int excess = Math.max(0, others.size() - OTHER_SOURCES);
-        searchAtSize = bySource.size() - excess + NEW_SOURCES_PER_SEARCH;
-        return List.copyOf(Lists.reverse(others).subList(0, Math.min(excess, FORGOTTEN_AT_ONCE_MAX)));
+        List<String> excess = Stream.of(others, redriven)
+                .flatMap(newestFirst -> newestFirst.stream().skip(OTHER_SOURCES))
+                .toList();
+        searchAtSize = bySource.size() - excess.size() + NEW_SOURCES_PER_SEARCH;
+        return List.copyOf(Lists.reverse(excess).subList(0, Math.min(excess.size(), FORGOTTEN_AT_ONCE_MAX)));
     }
 
     public void forget(List<String> sources) {

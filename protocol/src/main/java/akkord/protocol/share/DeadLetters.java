@@ -10,10 +10,14 @@ import org.jspecify.annotations.Nullable;
 public interface DeadLetters {
 
     /**
-     * Writes a record for each offset of {@code letters}, in order, or for a prefix of them. Duplicates are possible
-     * and are not detected. Never fails, and does not block.
+     * Writes a record for each offset of {@code letters}, in order, or for a prefix of them. Never fails, and does not block.
+     *
+     * @param numbers by which the topic recognizes repeated letters; null below feature level 5
      */
-    CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters);
+    CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters, @Nullable Numbers numbers);
+
+    /** The letters have consecutive numbers from {@code first} on. All earlier letters of the series are finished. */
+    record Numbers(long series, long first) {}
 
     /**
      * @param count how many offsets, from the first on, are in the topic on every in-sync replica

@@ -34,6 +34,18 @@ class SeenCopiesTest {
                 .containsExactly(true, false, true);
     }
 
+    @Test
+    void theMessagesOfARedriveDisplaceOnlyEachOther() {
+        seen.add(copy(1, 0));
+        for (int number = 0; number < 1_500; number++) seen.add(CopyId.ofRedrive("" + number));
+
+        seen.forget(seen.sourcesToForget(deleted -> false));
+
+        assertThat(Stream.of(copy(1, 0), CopyId.ofRedrive("499"), CopyId.ofRedrive("500"))
+                        .map(seen::contains))
+                .containsExactly(true, false, true);
+    }
+
     private static CopyId copy(int topic, int series) {
         return new CopyId(CopyId.sourceIn(new TopicIdPartition(new TopicId(1, topic), 0), "" + series), 7, 0);
     }

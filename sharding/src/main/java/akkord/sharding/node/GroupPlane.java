@@ -98,6 +98,7 @@ final class GroupPlane {
                 regions,
                 clock,
                 groupConfigs(),
+                metadata,
                 access -> new DeadLetterSweep(nodeId, metadata, new ShareOffsets(() -> link, () -> access)));
         NodeStop.at(system, Step.CLOSE_DOORS, "requests of groups", () -> {
             link.stop();

@@ -29,6 +29,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.metrics.Reporter;
+import akkord.protocol.queue.ledger.LedgerAccess;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.security.authorization.AclAuthorizer;
 import akkord.protocol.security.listener.NodeSecurity;
@@ -287,6 +288,7 @@ final class NodeStart {
                 cache,
                 checked.security().interBroker());
         AtomicReference<TransactionAccess> coordinators = new AtomicReference<>(TransactionAccess.NONE);
+        AtomicReference<LedgerAccess> ledger = new AtomicReference<>(LedgerAccess.NONE);
         NodeLogs logs = steps.await("opening the log", openingLogs);
         TierPlane tiers = new TierPlane(
                 actors,
@@ -303,6 +305,7 @@ final class NodeStart {
                 replicas.replication(),
                 checked.notes(),
                 coordinators::get,
+                ledger::get,
                 tiers,
                 tables,
                 queues);
@@ -338,6 +341,9 @@ final class NodeStart {
         groups.transactions(transactions.access());
         coordinators.set(transactions.access());
         CompletionStage<?> journal = membership.startJournal(joined, control);
+        LedgerLink copies = new LedgerLink(
+                actors, new BesideController.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf));
+        ledger.set(copies);
         return new Planes(
                 actors,
                 logs,
@@ -355,9 +361,7 @@ final class NodeStart {
                 groups,
                 queues,
                 new TopologyLink(actors, settings.nodeId(), cache, new JournalPeers(actors)::addressOf),
-                new LedgerLink(
-                        actors,
-                        new BesideController.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
+                copies,
                 new RegistryLink(
                         actors,
                         new BesideController.Node(settings.nodeId(), cache, new JournalPeers(actors)::addressOf)),
@@ -558,6 +562,7 @@ final class NodeStart {
             Replication replication,
             ProcessNotes ofThisProcess,
             Supplier<TransactionAccess> coordinators,
+            Supplier<LedgerAccess> ledger,
             TierPlane tiers,
             TablePlane tables,
             QueuePlane queues) {
@@ -572,7 +577,8 @@ final class NodeStart {
                 replication,
                 ofThisProcess,
                 coordinators,
-                tiers);
+                tiers,
+                claim -> ledger.get().ask(claim));
         FolderPlane.watch(
                 logs,
                 context.settings().reopenInterval(),

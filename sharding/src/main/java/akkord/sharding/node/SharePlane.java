@@ -10,6 +10,8 @@ import akkord.actors.share.core.ShareLimits;
 import akkord.protocol.config.GroupConfig;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.order.OrderBy;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.DeadLetters;
@@ -25,8 +27,10 @@ import akkord.sharding.share.ShareSharding;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +45,7 @@ final class SharePlane {
     private final Config config;
     private final LongSupplier clock;
     private final GroupConfigs groups;
+    private final MetadataCache metadata;
     private final ShareLink link;
     private final DeadLetterSweep sweep;
     private final CompletableFuture<DeadLetters> letters = new CompletableFuture<>();
@@ -55,12 +60,14 @@ final class SharePlane {
             FirstUse regions,
             LongSupplier clock,
             GroupConfigs groups,
+            MetadataCache metadata,
             Function<ShareAccess, DeadLetterSweep> sweep) {
         this.system = system;
         this.config = effective.getConfig("akkord.share");
         this.keyBytesMax = config.getBytes("key-order-size-max");
         this.clock = clock;
         this.groups = groups;
+        this.metadata = metadata;
         this.link = new ShareLink(system, config.getDuration("answer-timeout"), regions);
         this.sweep = sweep.apply(link);
     }
@@ -78,7 +85,8 @@ final class SharePlane {
                 clock,
                 this::copy,
                 this::scan,
-                this::scanKeys);
+                this::scanKeys,
+                this::newLetterSeries);
         ShareSharding.start(system, (key, passivate) -> ShareKeeper.create(context, key, passivate));
         Duration interval = config.getDuration("dead-letters.sweep-interval");
         system.scheduler().scheduleWithFixedDelay(interval, interval, sweep::runIfFirst, system.executionContext());
@@ -135,8 +143,15 @@ final class SharePlane {
         reader.thenAccept(delays::complete);
     }
 
-    private CompletionStage<DeadLetters.Copied> copy(ShareKey key, List<DeadLetter> some) {
-        return letters.thenCompose(written -> written.copy(key, some));
+    private CompletionStage<DeadLetters.Copied> copy(
+            ShareKey key, List<DeadLetter> some, DeadLetters.@Nullable Numbers numbers) {
+        return letters.thenCompose(written -> written.copy(key, some, numbers));
+    }
+
+    private OptionalLong newLetterSeries() {
+        return metadata.image().allows(Feature.QUEUE_COPIES)
+                ? OptionalLong.of(ThreadLocalRandom.current().nextLong())
+                : OptionalLong.empty();
     }
 
     /** Sets the writer of dead letters. Until it is available, dead letters wait. */

@@ -97,7 +97,7 @@ class ShareLinkTest {
                 ShareSettings.from(config.getConfig("akkord.share")),
                 group -> new ShareLimits(2_000, 5, 60_000, true, 10),
                 System::currentTimeMillis,
-                (key, letters) -> new CompletableFuture<>());
+                (key, letters, numbers) -> new CompletableFuture<>());
         FirstUse region = new FirstUse(() -> ShareSharding.start(system, (key, passivate) -> {
             started.incrementAndGet();
             if (key.equals(SLOW)) slowKeeperMayStart.join();

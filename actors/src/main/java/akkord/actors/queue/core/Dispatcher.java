@@ -62,6 +62,9 @@ final class Dispatcher {
         int priority;
         /** The room of its last request that no grant has used. */
         long room;
+        /** Whether its last request could not name all its room. */
+        boolean mayHaveMoreRoom;
+
         /** The messages that the consumer has settled with {@link Outcome#SKIP}. */
         OffsetSet skipped = new OffsetSet();
 
@@ -88,6 +91,7 @@ final class Dispatcher {
         presence.silentTicks = 0;
         presence.priority = sync.priority();
         presence.room = sync.room();
+        presence.mayHaveMoreRoom = sync.step() == Step.JOIN || sync.room() >= Sync.GRANT_MAX;
         hasPriorities |= sync.priority() != 0 && !sync.onlyPulls();
         Request replaced = removeRequest(holder.id);
         if (replaced != null)
@@ -136,6 +140,19 @@ final class Dispatcher {
             if (room >= Sync.GRANT_MAX) break;
         }
         return room;
+    }
+
+    /** Whether messages are ready for a consumer that has room, and whose next request is on its way. One that has missed a tick does not count. */
+    boolean expectsToGrant() {
+        if (state.backlog().deliverableCount() == 0) return false;
+        for (Holder holder : state.consumers()) {
+            Presence presence = presence(holder);
+            if (holder.listens
+                    && (presence.room > 0 || presence.mayHaveMoreRoom)
+                    && presence.silentTicks <= 1
+                    && !polls.containsKey(holder.id)) return true;
+        }
+        return false;
     }
 
     /** For a log that has lost records, since other messages will take their offsets. */

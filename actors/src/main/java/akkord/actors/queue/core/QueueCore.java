@@ -187,7 +187,7 @@ public final class QueueCore {
             if (isDone) out.answer(each.to, new KeeperReply.Done());
             return isDone;
         });
-        room.grant(options);
+        room.grant(options, dispatcher::expectsToGrant);
         letters.startNext(nowMillis);
         if (options.bytesMax() != QueueOptions.NONE) sizes.startNext();
         isAbandoned = isAbandoned && !hasListener();
@@ -390,6 +390,11 @@ public final class QueueCore {
     /** Without room in the node's memory, the keeper acts as at its own limit of timers. */
     public void setRoomForTimers(boolean hasRoom) {
         hasRoomForTimers = hasRoom;
+    }
+
+    /** Returns the heap by which the queue recognizes repeated copies. */
+    public long copyBytes() {
+        return state.copies().heapBytes();
     }
 
     /** The heap of the order by key. */

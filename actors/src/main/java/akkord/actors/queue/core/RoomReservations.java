@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
@@ -49,8 +50,12 @@ final class RoomReservations {
         out.answer(to, new KeeperReply.Done());
     }
 
-    /** Answers the waiting requests, in their order, as far as their room is known. */
-    void grant(QueueOptions options) {
+    /**
+     * Answers the waiting requests, in their order, as far as their room is known.
+     *
+     * @param isRoomComing whether a consumer is about to take ready messages
+     */
+    void grant(QueueOptions options, BooleanSupplier isRoomComing) {
         if (!byWrite.isEmpty()) byWrite.values().removeIf(each -> each.end <= state.end());
         while (!waiting.isEmpty()) {
             KeeperRequest.ReserveRoom wanted = waiting.element().wanted;
@@ -62,8 +67,8 @@ final class RoomReservations {
                     Math.min(
                             wanted.bodyBytes(),
                             left(options.bytesMax(), state.backlog().readyBytes(), KeeperReply.Room::bodyBytes)));
-            if (!byWrite.isEmpty() && (room.messages() < wanted.messages() || room.bodyBytes() < wanted.bodyBytes()))
-                return;
+            boolean isShort = room.messages() < wanted.messages() || room.bodyBytes() < wanted.bodyBytes();
+            if (isShort && (!byWrite.isEmpty() || isRoomComing.getAsBoolean())) return;
             if (room.messages() > 0 && room.bodyBytes() >= 0) byWrite.put(wanted.write(), new Reservation(room));
             out.answer(waiting.remove().to, room);
         }

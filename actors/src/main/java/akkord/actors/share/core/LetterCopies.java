@@ -3,11 +3,12 @@ package akkord.actors.share.core;
 import akkord.actors.share.core.ShareEffect.CopyLetters;
 import akkord.actors.share.core.ShareEvent.LettersDone;
 import akkord.protocol.time.Backoff;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
  * Schedules the copying of dead letters: one batch at a time, with a backoff after a failure. A letter is due until its
- * copy is acknowledged, so a crash in between copies it twice. This state is not persisted: a new core starts copying
+ * copy is acknowledged, so a crash in between repeats it, under the same number. This state is not persisted: a new core starts copying
  * at once.
  */
 final class LetterCopies {
@@ -17,12 +18,14 @@ final class LetterCopies {
     private final LettersDue due;
     private final ShareOutbox out;
     private final Supplier<ShareLimits> limits;
+    private final Supplier<OptionalLong> newSeries;
     private int copy;
     private boolean busy;
     private long pauseMillis;
     private long notBeforeMillis;
 
-    LetterCopies(ShareState state, ShareOutbox out, Supplier<ShareLimits> limits) {
+    LetterCopies(ShareState state, ShareOutbox out, Supplier<ShareLimits> limits, Supplier<OptionalLong> newSeries) {
+        this.newSeries = newSeries;
         this.due = state.letters();
         this.out = out;
         this.limits = limits;
@@ -33,7 +36,8 @@ final class LetterCopies {
         LetterLimits at = limits.get().letters();
         if (!at.wanted()) return;
         busy = true;
-        out.copy(new CopyLetters(++copy, due.first(at.perCopyMax())));
+        if (!due.isNumbered()) newSeries.get().ifPresent(series -> out.emit(new ShareEvent.LettersNumbered(series)));
+        out.copy(new CopyLetters(++copy, due.first(at.perCopyMax()), due.firstNumbers()));
     }
 
     /** @param count see {@link akkord.protocol.share.DeadLetters.Copied} */

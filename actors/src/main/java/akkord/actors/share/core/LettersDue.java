@@ -1,25 +1,43 @@
 package akkord.actors.share.core;
 
 import akkord.protocol.share.DeadLetter;
+import akkord.protocol.share.DeadLetters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The dead letters whose copy is not confirmed yet, oldest first. Persistent. */
+/**
+ * The dead letters whose copy is not confirmed yet, oldest first. Each keeps one number, by which its topic recognizes a repetition. The
+ * offset cannot serve for that: after a reset, a group can give up the same offset again. Persistent.
+ */
 final class LettersDue {
 
-    private final Deque<DeadLetter> due = new ArrayDeque<>();
+    /** @param number of the first offset's letter */
+    private record Run(DeadLetter letter, long number) {
+        long endNumber() {
+            return number + letter.count();
+        }
+    }
+
+    private final Deque<Run> due = new ArrayDeque<>();
+    private long nextNumber;
+
+    /** The numbers are neither stored nor used while this is null. */
+    private @Nullable Long series;
 
     /** Appends the letters and merges adjacent ranges. */
     void add(List<DeadLetter> letters) {
         for (DeadLetter letter : letters) {
-            DeadLetter last = due.peekLast();
-            if (last == null || !last.isContinuedBy(letter)) due.addLast(letter);
+            Run last = due.peekLast();
+            if (last == null || !last.letter.isContinuedBy(letter) || (isNumbered() && last.endNumber() != nextNumber))
+                due.addLast(new Run(letter, nextNumber));
             else {
                 due.removeLast();
-                due.addLast(last.upTo(letter.last()));
+                due.addLast(new Run(last.letter.upTo(letter.last()), last.number));
             }
+            nextNumber += letter.count();
         }
     }
 
@@ -27,22 +45,56 @@ final class LettersDue {
     void done(long count) {
         long left = count;
         while (left > 0 && !due.isEmpty()) {
-            DeadLetter first = due.removeFirst();
-            if (first.count() > left) due.addFirst(first.from(first.first() + left));
-            left -= Math.min(left, first.count());
+            Run first = due.removeFirst();
+            if (first.letter.count() > left)
+                due.addFirst(new Run(first.letter.from(first.letter.first() + left), first.number + left));
+            left -= Math.min(left, first.letter.count());
         }
     }
 
-    /** The oldest letters, with at most {@code countMax} offsets. */
+    /** The oldest letters, with at most {@code countMax} offsets and with consecutive numbers. */
     List<DeadLetter> first(long countMax) {
         List<DeadLetter> some = new ArrayList<>();
-        long left = countMax;
-        for (DeadLetter each : due) {
-            if (left <= 0) break;
-            some.add(each.count() <= left ? each : each.upTo(each.first() + left - 1));
-            left -= each.count();
+        long taken = 0;
+        for (Run each : due) {
+            long left = countMax - taken;
+            if (left <= 0 || (isNumbered() && each.number != due.element().number + taken)) break;
+            some.add(each.letter.count() <= left ? each.letter : each.letter.upTo(each.letter.first() + left - 1));
+            taken += each.letter.count();
         }
         return some;
+    }
+
+    /** The numbers of {@link #first}. A letter must be due. */
+    DeadLetters.@Nullable Numbers firstNumbers() {
+        return series == null ? null : new DeadLetters.Numbers(series, due.element().number);
+    }
+
+    boolean isNumbered() {
+        return series != null;
+    }
+
+    void beginSeries(long newSeries) {
+        load(all(), null);
+        series = newSeries;
+    }
+
+    ShareSnapshot.@Nullable LetterNumbers storedNumbers() {
+        return series == null
+                ? null
+                : new ShareSnapshot.LetterNumbers(
+                        series, due.stream().map(Run::number).toList(), nextNumber);
+    }
+
+    void load(List<DeadLetter> letters, ShareSnapshot.@Nullable LetterNumbers numbers) {
+        clear();
+        if (numbers == null) add(letters);
+        else {
+            for (int index = 0; index < letters.size(); index++)
+                due.add(new Run(letters.get(index), numbers.firsts().get(index)));
+            series = numbers.series();
+            nextNumber = numbers.next();
+        }
     }
 
     /** The number of offset ranges. */
@@ -55,17 +107,21 @@ final class LettersDue {
     }
 
     List<DeadLetter> all() {
-        return List.copyOf(due);
+        return due.stream().map(Run::letter).toList();
     }
 
     void clear() {
         due.clear();
+        series = null;
+        nextNumber = 0;
     }
 
-    /** Drops the letters from this offset on. */
+    /** Drops the letters from this offset on. Their numbers are not used again. */
     void endAt(long offset) {
-        List<DeadLetter> before = all();
+        List<Run> before = List.copyOf(due);
         due.clear();
-        for (DeadLetter each : before) if (each.first() < offset) due.add(each.upTo(Math.min(each.last(), offset - 1)));
+        for (Run each : before)
+            if (each.letter.first() < offset)
+                due.add(new Run(each.letter.upTo(Math.min(each.letter.last(), offset - 1)), each.number));
     }
 }

@@ -25,6 +25,7 @@ import akkord.protocol.share.ShareReply.Available;
 import akkord.protocol.share.ShareReply.Released;
 import akkord.protocol.share.ShareReply.StartSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,13 +50,19 @@ public final class ShareCore {
     private @Nullable OrderedDelivery ordered;
 
     /** @param limits supplies the current limits */
+    /** Creates a core that begins no series of dead letters. */
     public ShareCore(Supplier<ShareLimits> limits) {
+        this(limits, OptionalLong::empty);
+    }
+
+    /** @param newLetterSeries gives a number that it has never given; empty while the cluster cannot store it */
+    public ShareCore(Supplier<ShareLimits> limits, Supplier<OptionalLong> newLetterSeries) {
         this.limits = limits;
         delays = new Delays(state, out, limits);
         release = new Release(state, out, delays, limits);
         acquisition = new Acquisition(state, out, release, delays, limits);
         acknowledgement = new Acknowledgement(state, release, limits);
-        copies = new LetterCopies(state, out, limits);
+        copies = new LetterCopies(state, out, limits, newLetterSeries);
     }
 
     /** Applies a persisted event to a new core, oldest first. */

@@ -76,6 +76,9 @@ public sealed interface ShareEvent extends SharePersisted {
     /** The deferred offsets up to this time of the wall clock are due. A later {@link Changed} makes them available. */
     record TimersFired(long wallMillis) implements ShareEvent {}
 
+    /** The due dead letters and all later ones get numbers from 0 on, in a series that lasts until the state is deleted. */
+    record LettersNumbered(long series) implements ShareEvent {}
+
     /** The first {@code count} offsets of the due dead letters were copied to their topic. */
     record LettersDone(long count) implements ShareEvent {}
 

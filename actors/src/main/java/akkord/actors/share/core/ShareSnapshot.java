@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param origin of the start offset; null if there is none, or an older version set it
  * @param checkedEpoch of the last {@link ShareEvent.EpochChecked} since the start offset was set; null if there is none
  * @param withheld the undelivered offsets of a group with order by key, as a stored {@code OffsetQueue}; null if there are none
+ * @param letterNumbers null before {@link ShareEvent.LettersNumbered}
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record ShareSnapshot(
@@ -27,8 +28,12 @@ public record ShareSnapshot(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Deferred deferred,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StartOrigin origin,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer checkedEpoch,
-        @JsonInclude(JsonInclude.Include.NON_NULL) byte @Nullable [] withheld)
+        @JsonInclude(JsonInclude.Include.NON_NULL) byte @Nullable [] withheld,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LetterNumbers letterNumbers)
         implements SharePersisted {
+
+    /** @param firsts the first number of each range of due letters */
+    public record LetterNumbers(long series, List<Long> firsts, long next) {}
 
     /** See {@link DeferredOffsets}. */
     @SuppressWarnings("ArrayRecordComponent")
@@ -36,7 +41,7 @@ public record ShareSnapshot(
 
     public ShareSnapshot(
             long startOffset, List<StoredStretch> stretches, List<DeadLetter> letters, @Nullable Held held) {
-        this(startOffset, stretches, letters, held, null, null, null, null);
+        this(startOffset, stretches, letters, held, null, null, null, null, null);
     }
 
     public ShareSnapshot {

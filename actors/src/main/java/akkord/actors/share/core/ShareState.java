@@ -64,6 +64,7 @@ final class ShareState {
             leaderEpoch = held.leaderEpoch();
             held.stretches().forEach(each -> put(InFlightRange.of(each)));
         } else if (event instanceof LettersDone done) letters.done(done.count());
+        else if (event instanceof ShareEvent.LettersNumbered numbered) letters.beginSeries(numbered.series());
         else if (event instanceof ShareEvent.EpochChecked checked) onEpochChecked(checked);
         else if (event instanceof Forgotten) forget();
     }
@@ -204,7 +205,7 @@ final class ShareState {
 
     void load(ShareSnapshot snapshot) {
         forget();
-        letters.add(snapshot.letters());
+        letters.load(snapshot.letters(), snapshot.letterNumbers());
         if (snapshot.startOffset() == State.NEVER_READ) return;
         begin(snapshot.startOffset(), snapshot.origin());
         checkedEpoch = snapshot.checkedEpoch();
@@ -226,7 +227,8 @@ final class ShareState {
                 deferred == null ? null : deferred.stored(),
                 origin,
                 checkedEpoch,
-                withheld == null ? null : withheld.toBytes());
+                withheld == null ? null : withheld.toBytes(),
+                letters.storedNumbers());
     }
 
     InFlight inFlight() {

@@ -365,6 +365,30 @@ class QueueCoreTest {
     }
 
     @Test
+    void aFullQueueRefusesNoWriteWhileAConsumerWithRoomIsAboutToAsk() {
+        start(QueueOptions.builder()
+                .lengthMax(2)
+                .overflow(QueueOptions.Overflow.REJECT_PUBLISH)
+                .build());
+        ConsumerCore<String> consumer = new ConsumerCore<>("a", "a", 3, false, 0, "join");
+        Runnable sync = () -> {
+            Sync next = consumer.nextSync(now);
+            consumer.answered(next, (KeeperReply.Synced) ask(new KeeperRequest.Consume(next)), now);
+        };
+        sync.run();
+        List<KeeperReply> granted = new ArrayList<>();
+
+        for (int round = 0; round < 2; round++) {
+            arrive(2, 0, 0, NEVER);
+            core.handle(new KeeperRequest.ReserveRoom(1, 9, 0), granted::add, now);
+            decide();
+            sync.run();
+        }
+
+        assertThat(granted).containsExactly(new KeeperReply.Room(2, 0), new KeeperReply.Room(1, 0));
+    }
+
+    @Test
     void aLoopOfPullsSeldomWritesToTheJournal() {
         start(QueueOptions.DURABLE);
         arrive(100, 0, 0, NEVER);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.share.AckType;
 import akkord.protocol.share.DeadLetter;
+import akkord.protocol.share.DeadLetters;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -196,5 +197,19 @@ class DeadLetterTest {
         reject(1, 1);
         assertThat(due())
                 .containsExactly(new DeadLetter(0, 0, 2, DELIVERED_TOO_OFTEN), new DeadLetter(1, 1, 1, REJECTED));
+    }
+
+    @Test
+    void lettersKeepTheirNumbersWhenTheLogLosesTheRecordsOfOthers() {
+        LettersDue due = new LettersDue();
+        due.beginSeries(7);
+        due.add(List.of(new DeadLetter(4, 7, 1, DeadLetter.Cause.REJECTED)));
+        due.endAt(6);
+        due.add(List.of(new DeadLetter(6, 6, 1, DeadLetter.Cause.REJECTED)));
+        due.load(due.all(), due.storedNumbers());
+
+        assertThat(due.first(10)).containsExactly(new DeadLetter(4, 5, 1, DeadLetter.Cause.REJECTED));
+        due.done(2);
+        assertThat(due.firstNumbers()).isEqualTo(new DeadLetters.Numbers(7, 4));
     }
 }

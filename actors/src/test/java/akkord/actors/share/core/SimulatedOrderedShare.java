@@ -245,6 +245,7 @@ final class SimulatedOrderedShare {
                         whole.deferred(),
                         whole.origin(),
                         whole.checkedEpoch(),
+                        null,
                         null);
         journal.clear();
     }

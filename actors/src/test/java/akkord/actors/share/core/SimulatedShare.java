@@ -1,19 +1,27 @@
 package akkord.actors.share.core;
 
+import akkord.protocol.queue.CopyId;
+import akkord.protocol.queue.SeenCopies;
 import akkord.protocol.share.AckBatch;
 import akkord.protocol.share.DeadLetter;
+import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.OffsetRange;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareCommand.Acquire;
 import akkord.protocol.share.ShareReply.Acknowledged;
 import akkord.protocol.share.ShareReply.Acquired;
 import akkord.protocol.share.ShareReply.Available;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * A share-partition, members that acquire, acknowledge, repeat themselves, are slow, give back and crash, and between them
@@ -39,7 +47,13 @@ final class SimulatedShare {
     private final Deque<String> story = new ArrayDeque<>();
     private final List<ShareEvent> journal = new ArrayList<>();
     private final List<ShareEffect> unwritten = new ArrayList<>();
-    private ShareCore core = new ShareCore(() -> LIMITS);
+    private final SeenCopies inTopic = new SeenCopies();
+
+    /** How often each offset was given up, by the journal, less its letters in the topic. */
+    private final Multiset<Long> withoutLetter = HashMultiset.create();
+
+    private long lastSeries;
+    private ShareCore core = newCore();
     private ShareSnapshot snapshot = core.snapshot();
     /** How many events of the journal are in the snapshot. */
     private int snapshotAt;
@@ -236,7 +250,8 @@ final class SimulatedShare {
         int known = fails && random.nextBoolean() ? 0 : written;
         ShareCore asked = core;
         network.add(new InFlightMessage(now + random.nextInt(quiet ? 40 : 800), () -> {
-            offsets.subList(0, written).forEach(facts::hasLetter);
+            for (int index = 0; index < written; index++)
+                store(offsets.get(index), Objects.requireNonNull(copy.numbers()), index);
             // a keeper that has died hears nothing; its successor has asked for a copy of the same number, maybe
             if (core != asked) return;
             note("copied " + known + " of " + copy.letters());
@@ -244,10 +259,19 @@ final class SimulatedShare {
         }));
     }
 
+    private void store(long offset, DeadLetters.Numbers numbers, int index) {
+        if (!inTopic.add(new CopyId("" + numbers.series(), numbers.first() + index, numbers.first()))) return;
+        if (!withoutLetter.remove(offset)) throw new AssertionError(offset + " has a second dead letter");
+        facts.hasLetter(offset);
+    }
+
     private void persist() {
         ShareEvent.Changed together = null;
         for (ShareEffect effect : unwritten) {
             if (!(effect instanceof ShareEffect.Persist persist)) continue;
+            if (persist.event() instanceof ShareEvent.Changed changed)
+                for (DeadLetter each : changed.letters())
+                    LongStream.rangeClosed(each.first(), each.last()).forEach(withoutLetter::add);
             if (persist.event() instanceof ShareEvent.Changed changed)
                 together = together == null ? changed : together.followedBy(changed);
             else {
@@ -276,8 +300,12 @@ final class SimulatedShare {
         facts.check(core.snapshot(), core.nextDeadlineMillis(), now);
     }
 
+    private ShareCore newCore() {
+        return new ShareCore(() -> LIMITS, () -> OptionalLong.of(++lastSeries));
+    }
+
     private void recover() {
-        core = new ShareCore(() -> LIMITS);
+        core = newCore();
         boolean fromSnapshot = random.nextBoolean();
         if (fromSnapshot) core.load(snapshot);
         journal.subList(fromSnapshot ? snapshotAt : 0, journal.size()).forEach(core::replay);

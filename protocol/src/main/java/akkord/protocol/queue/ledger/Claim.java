@@ -12,4 +12,16 @@ import java.util.List;
  * @param copies empty for a claim that only reports
  */
 public record Claim(
-        TopicId topic, int partition, int leaderEpoch, long version, int lastSequence, List<CopyId> copies) {}
+        TopicId topic, int partition, int leaderEpoch, long version, int lastSequence, List<CopyId> copies) {
+
+    private static final int ANY_REPLICA = -1;
+
+    /** Reports a committed sequence, which need not be the last. That stays true, so any replica may send it at any time. */
+    public static Claim ofCommitted(TopicId topic, int partition, int sequence) {
+        return new Claim(topic, partition, ANY_REPLICA, 0, sequence, List.of());
+    }
+
+    boolean comesFromLeader() {
+        return leaderEpoch != ANY_REPLICA;
+    }
+}

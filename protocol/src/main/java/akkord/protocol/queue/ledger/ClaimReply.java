@@ -14,6 +14,9 @@ public sealed interface ClaimReply extends LedgerMessage {
      */
     record Granted(long version, int firstSequence, List<Integer> partitions) implements ClaimReply {}
 
+    /** The answer to {@link Claim#ofCommitted}. */
+    record Noted(boolean changedLedger) implements ClaimReply {}
+
     /** The claim has an old version or leader epoch. */
     record Outdated(long version) implements ClaimReply {}
 

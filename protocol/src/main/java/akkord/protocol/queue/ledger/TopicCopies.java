@@ -76,9 +76,10 @@ public final class TopicCopies {
         return seen.heapBytes() + PARTITION_BYTES * partitions.size() + OPEN_COPY_BYTES * claimedBy.size();
     }
 
-    /** Decides a claim. Only a granted one changes the state. */
+    /** Decides a claim. Only a granted or noted one changes the state. */
     public ClaimReply claim(Claim claim) {
         PartitionEntry before = partitions.getOrDefault(claim.partition(), PartitionEntry.NEW);
+        if (!claim.comesFromLeader()) return note(before.open, claim.lastSequence());
         if (claim.version() != before.version || claim.leaderEpoch() < before.leaderEpoch)
             return new ClaimReply.Outdated(before.version);
         List<OpenWrite> open = settle(before.open, claim);
@@ -102,6 +103,15 @@ public final class TopicCopies {
                 new PartitionEntry(
                         before.version + 1, claim.leaderEpoch(), CopyProducer.advance(first, granted.size()), open));
         return new ClaimReply.Granted(before.version + 1, first, writers);
+    }
+
+    /** Notes committed copies. Their writes stay open and the version stays, because the leader may be writing the rest. */
+    private ClaimReply note(List<OpenWrite> writes, int committedSequence) {
+        boolean hasChanged = false;
+        for (OpenWrite write : writes)
+            for (CopyId copy : write.copies.subList(0, write.countUpTo(committedSequence)))
+                hasChanged |= seen.add(copy);
+        return new ClaimReply.Noted(hasChanged);
     }
 
     /**

@@ -1,5 +1,6 @@
 package akkord.protocol.services.access;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
@@ -14,12 +15,13 @@ import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.UserIds;
+import akkord.protocol.services.common.RecordProtos;
 import com.google.protobuf.Message;
 import java.util.Map;
 import java.util.Optional;
 
 /** The checks of requests that change a topic, which apply with or without ACLs: {@link InternalTopics} and {@link UserIds}. */
-final class TopicChanges {
+public final class TopicChanges {
 
     private TopicChanges() {}
 
@@ -35,6 +37,17 @@ final class TopicChanges {
         InternalTopics.checkChange(image, topic, login.clientId());
         if (UserIds.areChecked(image, topic, login.caller()))
             checkUserIds(request, login.caller().name());
+    }
+
+    /** Throws {@link RefusedException} if the client may not write the record, which the node is about to write for it. */
+    public static void checkWrite(String topic, LogRecord record, Login login, GuardContext context) {
+        check(
+                ProduceRequest.newBuilder()
+                        .setTopic(topic)
+                        .addRecords(RecordProtos.proto(record))
+                        .build(),
+                login,
+                context);
     }
 
     private static boolean isForwarded(Message request) {

@@ -43,7 +43,7 @@ public final class Appender<S> {
         CompletionStage<Optional<FencingToken>> permit(boolean isRetry);
     }
 
-    /** Returns the writes of a batch that may be stored now, after it has failed the others. If it fails itself, so does the batch. */
+    /** Returns the writes of a batch that may be stored now, after it has failed or postponed the others. If it fails itself, so does the batch. */
     public interface Gate<S> {
         CompletionStage<List<Write<S>>> admit(TopicPartition partition, List<Write<S>> batch);
 
@@ -96,6 +96,14 @@ public final class Appender<S> {
             line.add(new Write<>(sender, records, callback), bytes);
             // On another thread, so that the caller's next writes can join the batch.
             if (busy == null) executor.execute(() -> writeNext(partition));
+            return line;
+        });
+    }
+
+    /** Makes the last writes of a batch the next batch. Only for the gate, while it admits the earlier ones. */
+    public void postpone(TopicPartition partition, List<Write<S>> rest) {
+        lines.compute(partition, (same, line) -> {
+            line.postpone(rest);
             return line;
         });
     }

@@ -6,6 +6,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.share.DeadLetter;
 import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.ShareKey;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes dead letters in one request, acknowledged by all in-sync replicas. The target partition is the source
@@ -34,18 +36,19 @@ public final class DeadLetterCopy implements DeadLetters {
     }
 
     @Override
-    public CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters) {
-        return turns.take().thenCompose(turn -> inTime(key, letters).whenComplete((copied, failure) -> turns.done()));
+    public CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters, @Nullable Numbers numbers) {
+        return turns.take()
+                .thenCompose(turn -> inTime(key, letters, numbers).whenComplete((copied, failure) -> turns.done()));
     }
 
-    private CompletionStage<Copied> inTime(ShareKey key, List<DeadLetter> letters) {
-        return start(key, letters)
+    private CompletionStage<Copied> inTime(ShareKey key, List<DeadLetter> letters, @Nullable Numbers numbers) {
+        return start(key, letters, numbers)
                 .toCompletableFuture()
                 .orTimeout(context.settings().timeout().toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> new Copied(0, refusal(failure)));
     }
 
-    private CompletionStage<Copied> start(ShareKey key, List<DeadLetter> letters) {
+    private CompletionStage<Copied> start(ShareKey key, List<DeadLetter> letters, @Nullable Numbers numbers) {
         try {
             Optional<String> name = Optional.ofNullable(
                     context.metadata().image().topicNames().get(key.partition().topic()));
@@ -55,7 +58,7 @@ public final class DeadLetterCopy implements DeadLetters {
                     key.partition().partition());
             return topics.of(key.group(), source.topic())
                     .thenCompose(topic -> originals(key, source, name.isPresent(), letters)
-                            .thenCompose(found -> write(topic, key, source, letters, found)));
+                            .thenCompose(found -> write(topic, key, source, letters, found, numbers)));
         } catch (RuntimeException broken) {
             return CompletableFuture.failedFuture(broken);
         }
@@ -75,15 +78,28 @@ public final class DeadLetterCopy implements DeadLetters {
             ShareKey key,
             TopicPartition source,
             List<DeadLetter> letters,
-            OriginalRecords.Found found) {
+            OriginalRecords.Found found,
+            @Nullable Numbers numbers) {
         int bytesMax = Math.min(
                 context.messageBytesMax().applyAsInt(topic), context.settings().recordBytesMax());
-        List<LogRecord> records = new LetterRecords(source, key.group(), bytesMax).of(letters, found);
+        List<LogRecord> records = new LetterRecords(source, key.group(), bytesMax)
+                .of(
+                        letters,
+                        found,
+                        index -> numbers == null
+                                ? List.of()
+                                : List.of(id(key, numbers, index).header(topic.id())));
         TopicPartition to = new TopicPartition(
                 topic.name(), source.partition() % topic.partitions().size());
-        return context.produce()
-                .append(to, records)
-                .thenApplyAsync(offset -> new Copied(records.size(), null), context.threads());
+        CompletionStage<Long> written = numbers == null
+                ? context.produce().append(to, records)
+                : context.produce().appendCopies(to, records);
+        return written.thenApplyAsync(offset -> new Copied(records.size(), null), context.threads());
+    }
+
+    private static CopyId id(ShareKey key, Numbers numbers, int index) {
+        String source = CopyId.sourceIn(key.partition(), "share-" + Long.toHexString(numbers.series()));
+        return new CopyId(source, numbers.first() + index, numbers.first());
     }
 
     private static Refusal refusal(Throwable failure) {

@@ -4,10 +4,12 @@ import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.share.DeadLetter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,9 @@ final class LetterRecords {
     private static final String DELIVERY_COUNT = "__dlq.errors.delivery.count";
     private static final String MESSAGE = "__dlq.errors.message";
 
+    /** Bounds the size of a claim in the copy ledger. */
+    private static final int RECORDS_MAX = 1_000;
+
     private final TopicPartition source;
     private final String group;
     private final int batchBytesMax;
@@ -34,19 +39,28 @@ final class LetterRecords {
         this.batchBytesMax = batchBytesMax;
     }
 
-    /** A record for each of the offsets looked at, in their order. */
-    List<LogRecord> of(List<DeadLetter> letters, OriginalRecords.Found found) {
+    /**
+     * Returns a record for each of the offsets looked at, in their order, up to {@link #RECORDS_MAX}.
+     *
+     * @param idHeaders by a record's index, the header of its {@link CopyId} if it has one
+     */
+    List<LogRecord> of(
+            List<DeadLetter> letters, OriginalRecords.Found found, IntFunction<List<RecordHeader>> idHeaders) {
+        long count = Math.min(found.count(), RECORDS_MAX);
         List<LogRecord> records = new ArrayList<>();
         for (DeadLetter letter : letters)
-            for (long offset = letter.first(); offset <= letter.last() && records.size() < found.count(); offset++)
-                records.add(of(letter, offset, found.records().get(offset)));
+            for (long offset = letter.first(); offset <= letter.last() && records.size() < count; offset++)
+                records.add(of(letter, offset, found.records().get(offset), idHeaders.apply(records.size())));
         return records;
     }
 
-    private LogRecord of(DeadLetter letter, long offset, @Nullable LogRecord original) {
-        LogRecord bare = new LogRecord(null, null, headers(letter, offset));
+    private LogRecord of(DeadLetter letter, long offset, @Nullable LogRecord original, List<RecordHeader> id) {
+        List<RecordHeader> own = new ArrayList<>(headers(letter, offset));
+        own.addAll(id);
+        LogRecord bare = new LogRecord(null, null, own);
         if (original == null) return bare;
-        List<RecordHeader> headers = new ArrayList<>(original.headers());
+        List<RecordHeader> headers =
+                new ArrayList<>(original.withoutHeader(CopyId.HEADER_NAME).headers());
         // Last, so that looking up the last header of a name finds this failure, not an earlier one.
         headers.addAll(bare.headers());
         LogRecord whole = new LogRecord(original.key(), original.value(), headers);

@@ -4,13 +4,14 @@ import akkord.protocol.queue.Outcome;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Subscription;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Holds publishes and settlements in the node's memory, counted in its budget, until the commit. After a commit or rollback it is empty,
  * and can be used again at once. Closing the {@link VirtualHost} rolls it back. Any thread.
  *
- * <p>A commit's messages for durable queues and bound topics, and its settlements in durable queues, take effect together or not at all,
+ * <p>A commit's messages for durable queues and topics, and its settlements in durable queues, take effect together or not at all,
  * through any failure. Temporary queues are checked before that, and get their part afterwards. Below feature level 5 a commit stores
  * the messages and then settles, so a failure can repeat work.
  */
@@ -29,6 +30,13 @@ public interface Transaction {
 
     /** As {@link #publish}, for a queue by its name in the cluster, whatever the message's key is. */
     void publishToQueue(String queue, QueueMessage message);
+
+    /**
+     * Adds a record for an existing topic, with the rights of a producer. It has no entry in the commit's result. Needs feature level 5.
+     *
+     * @param partition if empty, the topic's routing rule or the key decides
+     */
+    void publishToTopic(String topic, OptionalInt partition, QueueMessage message);
 
     /** Adds a settlement. Until the commit the consumer still holds the messages, and they count against its prefetch. */
     void settle(Subscription consumer, List<Long> ids, Outcome outcome);

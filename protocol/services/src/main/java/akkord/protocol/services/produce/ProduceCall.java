@@ -29,7 +29,6 @@ import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
-import akkord.protocol.queue.CopyId;
 import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.OwnWrites;
 import akkord.protocol.services.common.LeaderWatch;
@@ -148,7 +147,7 @@ public final class ProduceCall implements OwnWrites {
         return ids.next();
     }
 
-    /** Appends records that have the header of a {@link CopyId}, unless the topic has them. Needs {@link Feature#QUEUE_COPIES}. */
+    @Override
     public CompletionStage<Long> appendCopies(TopicPartition partition, List<LogRecord> records) {
         BatchesPart head = BatchesPart.newBuilder()
                 .setTopic(partition.topic())

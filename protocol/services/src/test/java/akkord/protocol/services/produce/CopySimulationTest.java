@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the leaders' filters and the ledger's rules while sources repeat their copies to any partition. Claims are lost and delayed, writes
- * are replicated in part, and any replica is elected, also one with an uncommitted tail.
+ * are replicated in part, and any replica is elected, also one with an uncommitted tail, or one that was built after retention.
  */
 class CopySimulationTest {
 
@@ -54,11 +54,13 @@ class CopySimulationTest {
         Stream<Long> run() {
             for (int step = 0; step < 300; step++) {
                 Partition any = partitions.get(random.nextInt(2));
-                int dice = random.nextInt(20);
+                int dice = random.nextInt(23);
                 if (dice < 5) any.send(random.longs(3, 0, 1 + step * COPIES / 300));
                 else if (dice < 7) any.elect();
                 else if (dice < 8) any.replicate(random.nextInt(3));
                 else if (dice < 9) ledger = new TopicCopies(ledger.stored());
+                else if (dice < 11) any.reportAndDelete();
+                else if (dice < 12) any.rebuildFollower();
                 else if (!pending.isEmpty())
                     pending.remove(random.nextInt(pending.size())).run();
             }
@@ -89,6 +91,7 @@ class CopySimulationTest {
             Replica leader = new Replica(this);
             Replica follower = new Replica(this);
             int committed;
+            int logStart;
 
             Partition(int number) {
                 this.number = number;
@@ -107,6 +110,20 @@ class CopySimulationTest {
                         .append(to, copies)
                         .thenAccept(others -> others.forEach(
                                 (other, theirs) -> partitions.get(other).send(theirs)));
+            }
+
+            void reportAndDelete() {
+                int below = committed;
+                if (below > leader.knownFrom)
+                    ask(Claim.ofCommitted(TOPIC, number, leader.records.get(below - 1).sequence))
+                            .thenAccept(reply -> {
+                                if (reply instanceof ClaimReply.Noted) logStart = Math.max(logStart, below);
+                            });
+            }
+
+            void rebuildFollower() {
+                replicate(0);
+                follower.knownFrom = logStart;
             }
 
             void elect() {
@@ -132,6 +149,9 @@ class CopySimulationTest {
             int endedEpoch = -1;
             int highWatermark;
 
+            /** The replica has never had the earlier records. They stay in the list for the final count. */
+            int knownFrom;
+
             Replica(Partition partition) {
                 this.partition = partition;
             }
@@ -155,7 +175,7 @@ class CopySimulationTest {
 
             @Override
             public CompletionStage<Integer> lastSequence() {
-                return completedFuture(records.isEmpty() ? -1 : records.get(records.size() - 1).sequence);
+                return completedFuture(records.size() <= knownFrom ? -1 : records.get(records.size() - 1).sequence);
             }
 
             @Override

@@ -108,8 +108,8 @@ final class Session {
     }
 
     /**
-     * The messages and acknowledgements of queues are one commit of the node. Messages for topics come before it and acknowledgements of
-     * topics after it, so a failure in between repeats work but loses none.
+     * All messages and the acknowledgements of queues are one commit of the node. A share group cannot take part in one, so the acknowledgements of
+     * topics come after it, and a failure in between repeats work but loses none.
      */
     private List<Step> commit(List<Frame> frames, @Nullable String receipt) {
         List<Frame> acknowledgements = frames.stream()
@@ -124,7 +124,7 @@ final class Session {
         List<Frame> ofQueues = byQueue.getOrDefault(true, List.of());
         List<Step> steps = new ArrayList<>();
         for (Frame frame : sends) steps.addAll(isAtomic ? prepare(frame, receipt) : send(frame, receipt, false));
-        boolean commits = isAtomic && (!ofQueues.isEmpty() || sends.stream().anyMatch(Sender::mayReachQueue));
+        boolean commits = isAtomic && (!ofQueues.isEmpty() || !sends.isEmpty());
         steps.add(new Step(
                 receipt,
                 false,
@@ -143,7 +143,7 @@ final class Session {
 
     private List<Step> prepare(Frame send, @Nullable String receipt) {
         List<Step> steps = openReplyQueue(send, receipt);
-        steps.add(new Step(receipt, false, send.heapBytes(), false, () -> sender.prepare(send, replyTo(send))));
+        steps.add(new Step(receipt, false, send.heapBytes(), false, () -> sender.prepare(send)));
         return steps;
     }
 

@@ -49,7 +49,9 @@ class DeadLetterCopyTest extends DoorCalls {
     }
 
     private static Copied copy(ShareKey key, DeadLetter... some) throws Exception {
-        return letters.copy(key, List.of(some)).toCompletableFuture().get(RunningDoor.SECONDS_MAX, TimeUnit.SECONDS);
+        return letters.copy(key, List.of(some), null)
+                .toCompletableFuture()
+                .get(RunningDoor.SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     private static void group(String group, String topic, boolean copies) {
@@ -334,7 +336,7 @@ class DeadLetterCopyTest extends DoorCalls {
                         door.node.image().topic("crowd").orElseThrow().id(), 0));
         List<java.util.concurrent.CompletableFuture<Copied>> copies = new ArrayList<>();
         for (int i = 0; i < 40; i++)
-            copies.add(letters.copy(key, List.of(new DeadLetter(i, i, 1, Cause.REJECTED)))
+            copies.add(letters.copy(key, List.of(new DeadLetter(i, i, 1, Cause.REJECTED)), null)
                     .toCompletableFuture());
         for (var copy : copies)
             assertThat(copy.get(RunningDoor.SECONDS_MAX, TimeUnit.SECONDS)).isEqualTo(new Copied(1, null));

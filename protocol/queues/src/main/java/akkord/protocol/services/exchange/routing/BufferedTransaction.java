@@ -3,14 +3,17 @@ package akkord.protocol.services.exchange.routing;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueName;
+import akkord.protocol.security.QuotaKind;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.Transaction;
@@ -25,10 +28,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +61,8 @@ final class BufferedTransaction implements Transaction {
         }
     }
 
+    private record Append(String topic, OptionalInt partition, QueueMessage message) {}
+
     private record Settle(Subscription consumer, List<Long> ids, Outcome outcome) {}
 
     private final HostSession session;
@@ -63,6 +70,7 @@ final class BufferedTransaction implements Transaction {
     private final MemoryAccount memory;
     private final long bytesMax;
     private List<Publish> publishes = new ArrayList<>(0);
+    private List<Append> appends = new ArrayList<>(0);
     private List<Settle> settlements = new ArrayList<>(0);
     private long bytes;
     private volatile boolean isInDoubt;
@@ -94,6 +102,12 @@ final class BufferedTransaction implements Transaction {
     }
 
     @Override
+    public synchronized void publishToTopic(String topic, OptionalInt partition, QueueMessage message) {
+        reserve(message.record().heapBytes());
+        appends.add(new Append(topic, partition, message));
+    }
+
+    @Override
     public boolean isInDoubt() {
         return isInDoubt;
     }
@@ -109,7 +123,11 @@ final class BufferedTransaction implements Transaction {
         if (session.isSpace(publish.exchange)
                 && !session.lookUp(publish.exchange, publish.message).isDone()) session.checkContent(publish.message);
         else check(publish, broker.topology.hasLease());
-        long more = publish.heapBytes();
+        reserve(publish.heapBytes());
+        publishes.add(publish);
+    }
+
+    private void reserve(long more) {
         if (bytes + more > bytesMax)
             throw new RefusedException(
                     ErrorCode.RECORD_LIST_TOO_LARGE,
@@ -119,7 +137,6 @@ final class BufferedTransaction implements Transaction {
         memory.clientTransferred(more);
         memory.awaitClient();
         bytes += more;
-        publishes.add(publish);
     }
 
     @Override
@@ -130,6 +147,7 @@ final class BufferedTransaction implements Transaction {
     @Override
     public synchronized CompletionStage<List<Routed>> commit() {
         List<Publish> toPublish = publishes;
+        List<Append> toAppend = appends;
         List<Settle> toSettle = settlements;
         long held = clear();
         memory.clientTransferred(held);
@@ -140,7 +158,7 @@ final class BufferedTransaction implements Transaction {
                     for (Publish each : toPublish)
                         known = known.thenCompose(before -> session.lookUp(each.exchange, each.message));
                     return known.thenCompose(
-                            all -> broker.topology.whenCurrent(() -> new Commit(toPublish, toSettle).run()));
+                            all -> broker.topology.whenCurrent(() -> new Commit(toPublish, toAppend, toSettle).run()));
                 })
                 .whenComplete((routed, failure) -> {
                     memory.release(held);
@@ -157,6 +175,7 @@ final class BufferedTransaction implements Transaction {
 
     private long clear() {
         long held = bytes;
+        appends = new ArrayList<>(0);
         publishes = new ArrayList<>(0);
         settlements = new ArrayList<>(0);
         bytes = 0;
@@ -176,13 +195,15 @@ final class BufferedTransaction implements Transaction {
         private final Map<String, List<QueueMessage>> temporary = new HashMap<>();
         private final List<Routed> routed = new ArrayList<>();
         private boolean hasDelayed;
+        private long appendedBytes;
         private final List<QueueMessage> forSpace = new ArrayList<>(0);
         private final boolean isAtomic = broker.context.metadata().image().allows(Feature.QUEUE_COMMITS);
 
-        Commit(List<Publish> publishes, List<Settle> settlements) {
+        Commit(List<Publish> publishes, List<Append> appends, List<Settle> settlements) {
             this.publishes = publishes;
             for (Publish each : publishes) check(each, true);
             for (Publish each : publishes) inWork.add(isAtomic ? plan(each) : Set.of());
+            planAppends(appends);
             for (Settle each : settlements)
                 if (!isAtomic || !work.settle(each.consumer, each.ids, each.outcome)) otherSettlements.add(each);
         }
@@ -197,7 +218,10 @@ final class BufferedTransaction implements Transaction {
                     .thenCompose(committed -> publishRest())
                     .thenCompose(stored ->
                             all(otherSettlements.stream().map(each -> each.consumer.settle(each.ids, each.outcome))))
-                    .thenApply(settled -> routed);
+                    .thenCompose(settled -> appendedBytes == 0
+                            ? completedFuture(null)
+                            : session.guard().use(QuotaKind.PRODUCER_BYTE_RATE, () -> appendedBytes))
+                    .thenApply(paused -> routed);
         }
 
         private Set<Endpoint> plan(Publish publish) {
@@ -226,6 +250,29 @@ final class BufferedTransaction implements Transaction {
                 planned.add(to);
             }
             return planned;
+        }
+
+        /** Chooses all partitions here, so that records with and without a given partition keep their order. */
+        private void planAppends(List<Append> appends) {
+            Map<String, ToIntFunction<LogRecord>> routers = new HashMap<>();
+            for (Append each : appends) {
+                LogRecord record = each.message.record();
+                session.guard().requireProduce(each.topic, record);
+                int partition = each.partition.orElseGet(
+                        () -> routers.computeIfAbsent(each.topic, this::router).applyAsInt(record));
+                work.publishToPartition(new TopicPartition(each.topic, partition), each.message);
+                appendedBytes += record.contentBytes();
+            }
+        }
+
+        /** The write itself reports a missing topic. */
+        private ToIntFunction<LogRecord> router(String topic) {
+            return broker.context
+                    .metadata()
+                    .image()
+                    .topic(topic)
+                    .map(broker.context.produce()::router)
+                    .orElse(record -> 0);
         }
 
         private CompletionStage<Void> planSpace() {

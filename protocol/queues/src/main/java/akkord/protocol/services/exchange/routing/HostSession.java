@@ -200,6 +200,10 @@ final class HostSession implements VirtualHost {
         });
     }
 
+    QueueGuard guard() {
+        return guard;
+    }
+
     Connection connection() {
         return connection;
     }

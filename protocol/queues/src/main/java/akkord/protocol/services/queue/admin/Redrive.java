@@ -8,9 +8,12 @@ import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.RedriveQueueRequest;
 import akkord.protocol.grpc.v1.RedriveQueueResponse;
-import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueConfig;
@@ -46,7 +49,7 @@ import java.util.concurrent.CompletionStage;
 final class Redrive {
     private static final int REASONS_MAX = 10;
 
-    private record Letter(long id, QueueMessage revived) {}
+    private record Letter(QueueDelivery delivery, QueueMessage revived) {}
 
     private final RedriveQueueRequest request;
     private final Queues queues;
@@ -54,6 +57,11 @@ final class Redrive {
     private final Subscription consumer;
     private final PulledMessages pulled;
     private final String hostName;
+    private final boolean mayIdentifyCopies;
+
+    /** Empty if the source is a temporary queue. */
+    private final Optional<TopicId> sourceTopic;
+
     private final Set<Long> sought;
     private final RedriveQueueResponse.Builder totals = RedriveQueueResponse.newBuilder();
     private long unseen;
@@ -65,12 +73,15 @@ final class Redrive {
             VirtualHost host,
             QueueDescription source,
             Subscription consumer,
-            MemoryBudget memory) {
+            CallerQueues caller) {
         this.request = request;
         this.queues = queues;
         this.host = host;
         this.consumer = consumer;
-        pulled = new PulledMessages(consumer, memory);
+        pulled = new PulledMessages(consumer, caller.memory());
+        MetadataImage image = caller.metadata().image();
+        mayIdentifyCopies = image.allows(Feature.QUEUE_COPIES);
+        sourceTopic = image.topic(source.queue().topic()).map(TopicImage::id);
         hostName = new QueueConfig(source.queue().name(), source.queue().options()).host();
         sought = new TreeSet<>(request.getIdsList());
         unseen = source.counts().ready();
@@ -87,8 +98,7 @@ final class Redrive {
                 .thenCompose(source -> queues.consume(request.getName(), ConsumeOptions.ONLY_PULLS, unused)
                         .thenCompose(consumer -> caller.defaultHost()
                                 .get()
-                                .thenApply(
-                                        host -> new Redrive(request, queues, host, source, consumer, caller.memory()))))
+                                .thenApply(host -> new Redrive(request, queues, host, source, consumer, caller))))
                 .whenComplete((opened, failure) -> {
                     if (failure != null) queues.close();
                 });
@@ -139,7 +149,7 @@ final class Redrive {
         }
         byTarget.computeIfAbsent(target, first -> new ArrayList<>())
                 .add(new Letter(
-                        delivery.id(),
+                        delivery,
                         death.map(last -> DeadLetter.revived(message, last)).orElse(message)));
         return true;
     }
@@ -181,7 +191,14 @@ final class Redrive {
     /** Moves one batch. Unlike a publish, a refused commit makes no dead letters in a queue with {@code reject-publish-dlx}. */
     private CompletionStage<Void> commit(Transaction work, String target, List<Letter> letters) {
         return queues.describe(target).thenCompose(found -> {
-            letters.forEach(letter -> work.publishToQueue(target, letter.revived));
+            String source = sourceTopic.map(TopicId::toString).orElse(request.getName());
+            boolean isAtomic = sourceTopic.isPresent() && !found.queue().topic().isEmpty();
+            for (Letter letter : letters)
+                work.publishToQueue(
+                        target,
+                        isAtomic || !mayIdentifyCopies
+                                ? letter.revived
+                                : letter.revived.asCopy(letter.delivery.redriveId(source)));
             // A commit would settle before a temporary queue has the messages.
             if (found.queue().topic().isEmpty())
                 return work.commit()
@@ -196,7 +213,7 @@ final class Redrive {
     }
 
     private static List<Long> ids(List<Letter> letters) {
-        return letters.stream().map(Letter::id).toList();
+        return letters.stream().map(letter -> letter.delivery.id()).toList();
     }
 
     private void leave(long count, String reason) {

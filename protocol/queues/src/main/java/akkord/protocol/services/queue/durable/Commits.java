@@ -216,10 +216,7 @@ final class Commits {
             CompletionStage<Transaction> written = completedFuture(position(id));
             for (var to : work.queues.entrySet())
                 for (List<QueueMessage> batch : batches(to.getValue()))
-                    written = written.thenCompose(at -> writer.write(
-                                    request(at, catalog.require(to.getKey()).topic())
-                                            .setPartition(0),
-                                    batch))
+                    written = written.thenCompose(at -> writer.write(at, catalog.require(to.getKey()), batch))
                             .thenApply(ProduceResponse::getTransaction);
             for (var to : work.topics.entrySet())
                 for (List<QueueMessage> batch : batches(to.getValue()))

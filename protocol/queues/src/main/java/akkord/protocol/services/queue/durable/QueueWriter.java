@@ -7,6 +7,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
+import akkord.protocol.grpc.v1.Transaction;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.Feature;
@@ -78,9 +79,7 @@ final class QueueWriter {
         List<LogRecord> records = new ArrayList<>(messages.size());
         long bytes = 0;
         for (QueueMessage message : messages) {
-            LogRecord record = record(message);
-            if (message.rememberedId().isPresent() && context.metadata().image().allows(Feature.QUEUE_COPIES))
-                record = record.withHeader(message.rememberedId().get().header(queue.id()));
+            LogRecord record = record(queue, message);
             records.add(record);
             bytes += record.writingBytes();
         }
@@ -166,7 +165,10 @@ final class QueueWriter {
                                 : options.bytesMax() - now.readyBytes()));
     }
 
-    /** Refuses the writes to a queue that was deleted, even if a new one has its topic, and those that do not fit. */
+    /**
+     * Refuses the writes to a queue that was deleted, even if a new one has its topic, and those that do not fit. A write that does not fit
+     * behind others of its batch asks again after them, because consumers may take those at once.
+     */
     private CompletionStage<List<Write<StoredQueue>>> admit(TopicPartition partition, List<Write<StoredQueue>> batch) {
         StoredQueue newest = batch.get(batch.size() - 1).sender();
         MetadataImage image = context.metadata().image();
@@ -177,13 +179,17 @@ final class QueueWriter {
         return measured.thenApply(room -> {
             List<Write<StoredQueue>> admitted = new ArrayList<>(batch.size());
             Room left = room;
-            for (Write<StoredQueue> write : batch) {
+            for (int index = 0; index < batch.size(); index++) {
+                Write<StoredQueue> write = batch.get(index);
                 Room after = left.equals(Room.UNLIMITED) ? left : left.after(write.records());
                 if (!write.sender().existsIn(context.metadata().image()))
                     write.fail(write.sender().deleted());
                 else if (after.messages >= 0 && after.bodyBytes >= 0) {
                     left = after;
                     admitted.add(write);
+                } else if (!left.equals(room)) {
+                    appender.postpone(partition, batch.subList(index, batch.size()));
+                    break;
                 } else if (isLeftToKeeper(write)) admitted.add(write);
                 else write.fail(full(write.sender()));
             }
@@ -197,6 +203,7 @@ final class QueueWriter {
     private static boolean isLeftToKeeper(Write<StoredQueue> write) {
         return write.sender().options().passesOverflowOn()
                 && CopyId.of(write.sender().id(), write.records().get(0).headers())
+                        .filter(id -> !id.comesFromRedrive())
                         .isPresent();
     }
 
@@ -214,7 +221,21 @@ final class QueueWriter {
 
     /** Writes one batch of a transaction at once, beside the calls of {@link #append}. */
     CompletionStage<ProduceResponse> write(ProduceRequest.Builder request, List<QueueMessage> messages) {
-        for (QueueMessage message : messages) request.addRecords(RecordProtos.proto(record(message)));
+        return writeRecords(request, messages.stream().map(QueueWriter::record).toList());
+    }
+
+    /** Writes one batch of a transaction to a queue, with the ids of its copies. */
+    CompletionStage<ProduceResponse> write(Transaction at, StoredQueue queue, List<QueueMessage> messages) {
+        return writeRecords(
+                ProduceRequest.newBuilder()
+                        .setTopic(queue.topic())
+                        .setPartition(0)
+                        .setTransaction(at),
+                messages.stream().map(message -> record(queue, message)).toList());
+    }
+
+    private CompletionStage<ProduceResponse> writeRecords(ProduceRequest.Builder request, List<LogRecord> records) {
+        for (LogRecord record : records) request.addRecords(RecordProtos.proto(record));
         request.setExistingTopic(true)
                 .setTimeoutMs((int) context.settings().callTimeout().toMillis());
         return context.produce().produce(request.build()).thenApply(response -> {
@@ -223,6 +244,13 @@ final class QueueWriter {
                     ErrorCode.valueOf(response.getError().getReason()),
                     response.getError().getMessage());
         });
+    }
+
+    private LogRecord record(StoredQueue queue, QueueMessage message) {
+        CopyId id = message.copyId();
+        return id != null && context.metadata().image().allows(Feature.QUEUE_COPIES)
+                ? record(message).withHeader(id.header(queue.id()))
+                : record(message);
     }
 
     /** Drops the header of a copy, which only the node may set. */

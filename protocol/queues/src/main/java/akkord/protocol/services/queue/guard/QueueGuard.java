@@ -1,5 +1,6 @@
 package akkord.protocol.services.queue.guard;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.QuotaKind;
@@ -7,6 +8,7 @@ import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.services.access.TopicChanges;
 import akkord.protocol.services.queue.DeliveryListener;
 import akkord.protocol.services.queue.Subscription;
 import akkord.protocol.time.Stages;
@@ -55,6 +57,12 @@ public record QueueGuard(AtomicReference<Login> latestLogin, GuardContext contex
                 rights.allows(Operation.WRITE, own)
                         ? own
                         : QueueName.behindDefaultExchange(QueueName.host(queue), queue));
+    }
+
+    /** Applies the checks of a produce request to a record for a topic. */
+    public void requireProduce(String topic, LogRecord record) {
+        rights("Publish").require(Operation.WRITE, Resource.topic(topic));
+        TopicChanges.checkWrite(topic, record, login(), context);
     }
 
     /** As for topics, the right on the cluster counts for every queue. */

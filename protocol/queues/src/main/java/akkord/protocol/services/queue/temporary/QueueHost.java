@@ -314,9 +314,11 @@ final class QueueHost {
         } catch (RefusedException refused) {
             // A copy that has become a dead letter counts as stored, or its repetition would make another.
             if (copies.isEmpty()
+                    || copies.get(0).comesFromRedrive()
                     || !hosted.info.options().passesOverflowOn()
                     || refused.refusal().condition() != Condition.QUEUE_AT_MAXIMUM_LENGTH) throw refused;
         }
+        if (request.getDryRun()) return;
         copies.forEach(hosted.copies::add);
         if (!copies.isEmpty()) hosted.copies.forget(hosted.copies.sourcesToForget(topicExists));
     }
@@ -377,6 +379,7 @@ final class QueueHost {
         }
         long bytes = hosted.fixedBytes
                 + hosted.queue.bytes()
+                + hosted.copies.heapBytes()
                 + CONSUMER_BYTES * hosted.queue.consumers().size();
         memory.add(bytes - hosted.countedBytes);
         hosted.countedBytes = bytes;

@@ -20,6 +20,7 @@ import akkord.protocol.services.queue.Queues.Precondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -245,6 +246,18 @@ class TemporaryDeliveryTest extends QueueCalls {
                     client.publish("q", List.of(message("letter " + number).asCopy(new CopyId("source", number, 0)))));
 
         assertThat(consume(client, 5).bodies()).containsExactly("letter 1", "letter 2");
+    }
+
+    @Test
+    void theSourcesThatAQueueRemembersCountInItsNodesMemory() {
+        Queues client = declared(temporary());
+        LongSupplier held = () -> nodes.held(1, Pool.TEMPORARY_QUEUES) + nodes.held(2, Pool.TEMPORARY_QUEUES);
+        long before = held.getAsLong();
+
+        nodes.await(client.publish("q", List.of(message("letter").asCopy(new CopyId("source", 0, 0)))));
+        nodes.await(client.purge("q"));
+
+        assertThat(held.getAsLong() - before).isEqualTo(350);
     }
 
     @Test

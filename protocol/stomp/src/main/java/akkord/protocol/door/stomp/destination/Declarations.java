@@ -7,8 +7,10 @@ import akkord.protocol.door.stomp.frame.Frame;
 import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.exchange.Binding;
 import akkord.protocol.exchange.Exchange;
+import akkord.protocol.grpc.v1.Batches;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.CreateTopicResponse;
+import akkord.protocol.grpc.v1.LocateTopicRequest;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.queue.QueueName;
@@ -94,6 +96,13 @@ public record Declarations(Client client, Queues queues, SessionHost host) {
         if (destination instanceof Destination.Log) return described;
         return described.exceptionallyCompose(
                 failure -> is(Status.Code.NOT_FOUND, failure) ? create(destination.topic()) : failedFuture(failure));
+    }
+
+    /** Creates a missing topic if a producer's write would create it. */
+    CompletionStage<Void> topicForWriting(String topic) {
+        return completedFuture(LocateTopicRequest.newBuilder().setTopic(topic).build())
+                .thenCompose(client.service(Batches.class)::locate)
+                .thenAccept(layout -> {});
     }
 
     private CompletionStage<TopicDescription> create(String topic) {

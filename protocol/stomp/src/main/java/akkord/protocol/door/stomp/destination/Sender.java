@@ -75,17 +75,13 @@ public final class Sender {
         return destination;
     }
 
-    public static boolean mayReachQueue(Frame send) {
-        return !(Destination.parse(send.required("destination")) instanceof Destination.Log);
-    }
-
-    /** The part of a transaction's {@link #send} that comes before its commit: declares the queue, or writes to the topic. */
-    public CompletionStage<?> prepare(Frame frame, @Nullable String replyTo) {
+    /** The part of a transaction's {@link #send} that comes before its commit: declares the queue or topic. */
+    public CompletionStage<?> prepare(Frame frame) {
         Destination destination = destination(frame);
         if (destination instanceof Destination.Queue queue) return queues.declare(queue, frame);
         if (destination instanceof Destination.InExchange || host.isInSpace(destination))
             return CompletableFuture.completedFuture(null);
-        return toTopic(destination, frame, message(destination, frame, replyTo));
+        return topics.declare((Destination.InTopic) destination);
     }
 
     /** The part of a transaction's {@link #send} that is in its commit. */
@@ -95,7 +91,11 @@ public final class Sender {
         if (destination instanceof Destination.Queue queue) work.publishToQueue(queue.name(), message);
         else if (destination instanceof Destination.InExchange to) work.publish(to.exchange(), message, List.of());
         else if (host.isInSpace(destination)) work.publish(Exchange.AMQ_TOPIC, message, List.of());
-        else if (destination instanceof Destination.Routed routed) work.publishBesideTopic(routed.topic(), message);
+        else if (destination instanceof Destination.Routed routed) {
+            work.publishToTopic(routed.topic(), topics.ownPartition(routed), message);
+            work.publishBesideTopic(routed.topic(), message);
+        } else if (destination instanceof Destination.Log log)
+            work.publishToTopic(log.topic(), partition(frame), message);
     }
 
     /** @param fill called on the event loop */

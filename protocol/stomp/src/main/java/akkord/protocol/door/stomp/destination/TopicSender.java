@@ -65,6 +65,7 @@ final class TopicSender {
     private final Queue<Batch> sealed = new ArrayDeque<>(2);
     private @Nullable Batch open;
     private CompletableFuture<Void> ready = completedFuture(null);
+    private CompletableFuture<?> declaring = completedFuture(null);
     private boolean isPreparing;
     private int inFlight;
 
@@ -91,6 +92,24 @@ final class TopicSender {
         return batch.written.thenAccept(receipt -> {
             if (receipt.entries().get(index) instanceof Receipt.Failed failed) throw failed.why();
         });
+    }
+
+    /** Creates the topic as {@link #send} does, for a message that a commit will store. A failure ends the connection. */
+    CompletionStage<?> declare(Destination.InTopic to) {
+        declaring = declaring
+                .thenComposeAsync(earlier -> choosePartition(to), eventLoop)
+                .thenCompose(chosen -> metadata.image().topic(to.topic()).isPresent()
+                        ? completedFuture(null)
+                        : declarations.topicForWriting(to.topic()));
+        return declaring;
+    }
+
+    /** Returns the partition for all of this connection's messages, if the destination has one. Call it after {@link #declare}. */
+    OptionalInt ownPartition(Destination.InTopic to) {
+        Integer partition = partitions.get(to.topic());
+        return partition == null || to instanceof Destination.Log || hasRoutingRule(to.topic())
+                ? OptionalInt.empty()
+                : OptionalInt.of(partition);
     }
 
     void flush() {
@@ -132,7 +151,7 @@ final class TopicSender {
         return declarations
                 .topic(to)
                 .thenAcceptAsync(
-                        topic -> partitions.put(
+                        topic -> partitions.putIfAbsent(
                                 to.topic(), ThreadLocalRandom.current().nextInt(topic.getPartitionsCount())),
                         eventLoop)
                 .toCompletableFuture();
@@ -154,12 +173,10 @@ final class TopicSender {
     }
 
     private List<PostedRecord> placed(Batch batch) {
-        Integer partition = partitions.get(batch.destination.topic());
-        if (partition == null
-                || batch.destination instanceof Destination.Log
-                || hasRoutingRule(batch.destination.topic())) return batch.records;
+        OptionalInt partition = ownPartition(batch.destination);
+        if (partition.isEmpty()) return batch.records;
         return batch.records.stream()
-                .map(posted -> new PostedRecord(OptionalInt.of(partition), posted.record()))
+                .map(posted -> new PostedRecord(partition, posted.record()))
                 .toList();
     }
 

@@ -48,6 +48,9 @@ public final class MemoryQueue<C> {
     /** So many messages from the disk can be with consumers even if the node has no memory, so that every queue can be emptied. */
     private static final int LOADED_MIN = 100;
 
+    /** Bounds the messages above the maximum length that wait for one consumer's socket. */
+    private static final int UNSENT_MAX = 1_000;
+
     /** Where a node's queues keep their messages. */
     public interface Storage {
 
@@ -161,7 +164,7 @@ public final class MemoryQueue<C> {
             MessageHeaders.problem(message.headers()).ifPresent(problem -> {
                 throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
             });
-        if (options.rejectsWhenFull() && exceedsLimits(messages.size(), QueueMessage.bodyBytes(messages)))
+        if (options.rejectsWhenFull() && !hasRoomFor(messages.size(), QueueMessage.bodyBytes(messages)))
             throw new RefusedException(
                     Condition.QUEUE_AT_MAXIMUM_LENGTH,
                     "queue \"" + name + "\" is full: it takes at most " + options.capacityText());
@@ -368,7 +371,24 @@ public final class MemoryQueue<C> {
         return usedMillis + Math.min(options.unusedMillis(), MessageHeaders.NUMBER_MAX);
     }
 
-    private boolean exceedsLimits(int more, long moreBytes) {
+    /** Ready messages that only wait for a consumer's socket take no room. Their bytes are estimated from the average of all ready ones. */
+    private boolean hasRoomFor(int more, long moreBytes) {
+        if (!exceedsLimits(more, moreBytes)) return true;
+        long unsent = Math.min(readyCount(), roomOfWritingConsumers());
+        if (unsent == 0) return false;
+        double share = (double) unsent / readyCount();
+        long unsentBytes = Math.round(share * (waiting.readyBodyBytes() + spilled.readyBodyBytes()));
+        return !exceedsLimits(more - unsent, moreBytes - unsentBytes);
+    }
+
+    private long roomOfWritingConsumers() {
+        long room = 0;
+        for (Consumer consumer : consumers.values())
+            if (consumer.isWriting) room += Math.max(0, Math.min(UNSENT_MAX, consumer.prefetch - consumer.held.size()));
+        return room;
+    }
+
+    private boolean exceedsLimits(long more, long moreBytes) {
         return (options.lengthMax() != NONE && readyCount() + more > options.lengthMax())
                 || (options.bytesMax() != NONE
                         && waiting.readyBodyBytes() + spilled.readyBodyBytes() + moreBytes > options.bytesMax());
