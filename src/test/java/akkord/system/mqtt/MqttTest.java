@@ -546,6 +546,7 @@ class MqttTest {
                     consumer.poll(WITHIN).iterator().next();
             assertThat(List.of(record.key(), record.value())).containsExactly("sensors/1/temp", "21");
             assertThat(record.headers())
+                    .filteredOn(header -> !header.key().equals("mqtt-after"))
                     .extracting(header -> header.key() + "=" + new String(header.value(), UTF_8))
                     .containsExactly("mqtt-qos=1", "mqtt-client-id=s1", "unit=C");
         }
@@ -610,7 +611,7 @@ class MqttTest {
     }
 
     @Test
-    void aBacklogKeepsTheOrderOfRetainedValuesAcrossANewRouteAndAddedPartitions() throws Exception {
+    void aBacklogKeepsTheOrderOfValuesAcrossANewRouteAndAddedPartitions() throws Exception {
         connect(client("moved").persistent()).subscribe("moved/#", 1).disconnect();
         List<String> names =
                 numbers(30).stream().map(number -> "moved/" + number).toList();
@@ -622,7 +623,9 @@ class MqttTest {
                             .all()
                             .get();
                 for (String name : value == 1 ? Lists.reverse(names) : names)
-                    connect(client(name)).publish(name, "" + value, 1, true).disconnect();
+                    connect(client(name + "-" + value))
+                            .publish(name, "" + value, 1, name.hashCode() % 2 == 0)
+                            .disconnect();
             }
         }
 

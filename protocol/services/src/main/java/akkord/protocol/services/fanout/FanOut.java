@@ -19,6 +19,7 @@ import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
 import akkord.protocol.services.fanout.core.Inbox;
 import akkord.protocol.services.fanout.core.NameIndex;
+import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import akkord.protocol.services.fanout.core.PartitionLanes;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
@@ -28,8 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -59,6 +62,9 @@ public final class FanOut implements AutoCloseable {
 
     private final Cancellable checks;
 
+    /** The lanes for which {@link #findEnd} waits for a response. */
+    private final Set<TopicIdPartition> findingEnds = ConcurrentHashMap.newKeySet();
+
     private int openScans;
 
     /** Guarded by this. */
@@ -86,8 +92,19 @@ public final class FanOut implements AutoCloseable {
 
     private void check(int checksMax) {
         run(rules -> rules.checkWaits(checksMax));
+        call(Dispatcher::unconfirmed).forEach(this::findEnd);
         if (maySplit() && call(Dispatcher::inboxes) > 0 && checksUntilSearch.decrementAndGet() == 0)
             sync().whenComplete((synced, failure) -> checksUntilSearch.set(CHECKS_PER_SEARCH));
+    }
+
+    /** Asks the leader whether an overdue predecessor exists. After a failure the next check asks again. */
+    private void findEnd(Predecessor overdue) {
+        TopicPartition partition = named(overdue.partition()).orElse(null);
+        if (partition == null || !findingEnds.add(overdue.partition())) return;
+        CompletableFuture.completedFuture(List.of(partition))
+                .thenCompose(context.topics()::exactBounds)
+                .thenAccept(all -> run(rules -> rules.endFound(overdue, Objects.requireNonNull(all.get(partition)))))
+                .whenComplete((found, failure) -> findingEnds.remove(overdue.partition()));
     }
 
     private boolean maySplit() {

@@ -70,6 +70,11 @@ public final class Subscriber implements AutoCloseable {
         return fanOut.call(rules -> rules.unreached(inbox, goal));
     }
 
+    /** Whether the next record of this partition waits for a partition that stays unreadable. */
+    public boolean isBlocked(TopicIdPartition partition) {
+        return fanOut.call(rules -> rules.isBlocked(inbox, partition));
+    }
+
     @Override
     public void close() {
         fanOut.run(rules -> rules.close(inbox));

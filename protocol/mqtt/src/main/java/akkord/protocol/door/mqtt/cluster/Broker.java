@@ -151,14 +151,10 @@ public final class Broker {
         state = store;
         nodes = new LiveNodes(context.nodeId(), metadata, settings.nodeTimeout(), state.nodes());
         fanOut = services.sharedReader()
-                .fanOut(
-                        FilterSyntax.MQTT,
-                        (topic, record) -> mqttTopic(store, topic, record),
-                        new PublisherOrder(this::isRead));
+                .fanOut(FilterSyntax.MQTT, (topic, record) -> mqttTopic(store, topic, record), newOrder(store));
         fanOut.useIndex(new NameIndex(FilterSyntax.MQTT, memory.limits().heapBytes() / INDEX_BUDGET_DIVISOR));
         fanOut.observe(new LogObserver());
-        retainedFanOut =
-                services.sharedReader().fanOut(FilterSyntax.MQTT, Shard::nameOf, new PublisherOrder(this::isRead));
+        retainedFanOut = services.sharedReader().fanOut(FilterSyntax.MQTT, Shard::nameOf, newOrder(store));
 
         fanOut.passOpenTransactions();
         retainedFanOut.passOpenTransactions();
@@ -195,7 +191,7 @@ public final class Broker {
                 retained,
                 new WillRights(state, services),
                 known,
-                settings.orderedTopicsMax() > 0);
+                settings.orderedTopicsMax());
 
         shares = new SharedSubscriptions(
                 new SharedSubscriptions.Context(
@@ -214,7 +210,7 @@ public final class Broker {
                         metadata, state, nodes, held, move, saves, this::reaper, upkeep, this::count)),
                 "mqtt-shards",
                 diskThreads);
-        space = new NodeSpace(this, context.nodeId(), new PublisherOrder(this::isRead), new LogObserver());
+        space = new NodeSpace(this, context.nodeId(), newOrder(store), new LogObserver());
     }
 
     /** Returns the node's one broker. */
@@ -466,6 +462,10 @@ public final class Broker {
         return floors;
     }
 
+    private PublisherOrder newOrder(StateStore store) {
+        return new PublisherOrder(this::isRead, metadata, store::routes, settings.overtakesOfflinePartitions());
+    }
+
     private boolean isRead(TopicIdPartition partition) {
         return metadata.image()
                 .topic(partition.topic())
@@ -557,6 +557,12 @@ public final class Broker {
         @Override
         public void opened(TopicIdPartition partition, long offset, LeaderEpochs epochs) {
             known.reached(partition, offset - 1);
+            known.leaderFound(partition, epochs);
+        }
+
+        @Override
+        public void leaderChanged(TopicIdPartition partition, long offset, LeaderEpochs epochs) {
+            known.leaderFound(partition, epochs);
         }
 
         @Override
@@ -566,7 +572,7 @@ public final class Broker {
 
         @Override
         public void truncated(TopicIdPartition partition, long offset) {
-            known.forget(partition.topic());
+            known.truncated(partition, offset);
         }
 
         @Override

@@ -4,13 +4,14 @@ import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.services.client.EpochOffset;
+import akkord.protocol.services.client.LeaderEpochs;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ final class KnownOffsets {
         /** By partition: the offset after the last known record. */
         private long[] ends = {};
 
+        /** By partition: the last known leader epoch. The known records include all those of earlier epochs. */
+        final Map<Integer, Integer> epochs = new ConcurrentHashMap<>();
+
         /** By partition: the header that names the other partitions, until one of them moves. */
         private @Nullable RecordHeader[] headers = {};
 
@@ -33,7 +37,10 @@ final class KnownOffsets {
         }
 
         synchronized void reached(int partition, long offset) {
-            if (offset <= last(partition)) return;
+            if (offset > last(partition)) setLast(partition, offset);
+        }
+
+        synchronized void setLast(int partition, long offset) {
             if (partition >= ends.length) ends = Arrays.copyOf(ends, partition + 1);
             ends[partition] = offset + 1;
             for (int other = 0; other < headers.length; other++) if (other != partition) headers[other] = null;
@@ -51,7 +58,7 @@ final class KnownOffsets {
             for (int other = 0; other < ends.length; other++)
                 if (other != own && ends[other] > 0)
                     all.add(new Predecessor(new TopicIdPartition(id, other), ends[other] - 1));
-            if (!all.isEmpty()) headers[own] = PublisherOrder.header(all);
+            if (!all.isEmpty()) headers[own] = PublisherOrder.header(all, true);
             return headers[own];
         }
     }
@@ -62,6 +69,25 @@ final class KnownOffsets {
         topics.computeIfAbsent(partition.topic(), Topic::new).reached(partition.partition(), offset);
     }
 
+    /** Notes the leader from which the node reads, and the last record of the leaders before it. */
+    void leaderFound(TopicIdPartition partition, LeaderEpochs log) {
+        Topic known = topics.computeIfAbsent(partition.topic(), Topic::new);
+        long end = log.current() > 0 ? log.endOf(log.current() - 1) : 0;
+        if (end != Long.MAX_VALUE) known.reached(partition.partition(), end - 1);
+        known.epochs.merge(partition.partition(), log.current(), Math::max);
+    }
+
+    /** The log has lost its records from this offset on. */
+    void truncated(TopicIdPartition partition, long offset) {
+        topics.computeIfAbsent(partition.topic(), Topic::new).setLast(partition.partition(), offset - 1);
+    }
+
+    /** The epoch of the last leader that the node has read from; {@link EpochOffset#NO_EPOCH} if there is none. */
+    int epoch(TopicId topic, int partition) {
+        Topic known = topics.get(topic);
+        return known == null ? EpochOffset.NO_EPOCH : known.epochs.getOrDefault(partition, EpochOffset.NO_EPOCH);
+    }
+
     /** Orders a record after the last known records of all other partitions of its topic. */
     LogRecord afterAllOthers(TopicId topic, int partition, LogRecord record) {
         Topic known = topics.get(topic);
@@ -69,20 +95,10 @@ final class KnownOffsets {
         return header == null ? record : record.withHeader(header);
     }
 
-    /** Returns the connection's own predecessors, and the last known records of some partitions. */
-    List<Predecessor> with(List<Predecessor> own, TopicId topic, IntStream partitions) {
-        Topic known = topics.get(topic);
-        if (known == null) return own;
-
-        List<Predecessor> all = new ArrayList<>(own);
-        partitions.forEach(number -> {
-            TopicIdPartition partition = new TopicIdPartition(topic, number);
-            long offset = known.last(number);
-            if (offset < 0) return;
-            all.removeIf(each -> each.partition().equals(partition) && each.offset() <= offset);
-            if (all.size() < PublisherOrder.PREDECESSORS_MAX) all.add(new Predecessor(partition, offset));
-        });
-        return all;
+    /** The offset of the last known record, or -1. */
+    long last(TopicIdPartition partition) {
+        Topic known = topics.get(partition.topic());
+        return known == null ? -1 : known.last(partition.partition());
     }
 
     void forget(TopicId topic) {

@@ -33,14 +33,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes messages to the topics of their routes. Callbacks run on any thread, also inside the call. Checks only the rights of wills. */
 public final class MessageLog {
-
-    /** In a topic with more partitions, a message follows only the records of its MQTT topic's partition and of its client's. */
-    private static final int FULLY_ORDERED_PARTITIONS_MAX = 4;
 
     private final Writers writers;
     private final OwnWrites sequenced;
@@ -50,7 +46,7 @@ public final class MessageLog {
     private final RetainedStore retained;
     private final WillRights wills;
     private final KnownOffsets known;
-    private final boolean ordersPartitions;
+    private final OlderValues olderValues;
 
     MessageLog(
             Writers writers,
@@ -61,9 +57,14 @@ public final class MessageLog {
             RetainedStore retained,
             WillRights wills,
             KnownOffsets known,
-            boolean ordersPartitions) {
+            int orderedPartitionsMax) {
         this.known = known;
-        this.ordersPartitions = ordersPartitions;
+        olderValues = new OlderValues(
+                known,
+                orderedPartitionsMax,
+                name -> metadata.image().topics().get(name),
+                state::routes,
+                state::partitionCountsBelow);
         this.writers = writers;
         this.sequenced = sequenced;
         this.metadata = metadata;
@@ -107,16 +108,8 @@ public final class MessageLog {
         int count = topic.partitions().size();
         int own =
                 RoutingSettings.areSet(topic.config()) ? sequenced.router(topic).applyAsInt(record) : nodeId % count;
-        if (ordersPartitions)
-            record = count <= FULLY_ORDERED_PARTITIONS_MAX
-                    ? known.afterAllOthers(topic.id(), own, record)
-                    : PublisherOrder.after(
-                            known.with(
-                                    List.of(),
-                                    topic.id(),
-                                    IntStream.of(hashed(name, topic)).filter(number -> number != own)),
-                            record);
-        return new Space.Placed(new TopicPartition(stored, own), record);
+        TopicPartition to = new TopicPartition(stored, own);
+        return new Space.Placed(to, olderValues.follow(record, name, name, to, List.of()));
     }
 
     /** The largest packet whose message fits one of the routed topics. */
@@ -234,37 +227,6 @@ public final class MessageLog {
         });
     }
 
-    /** Orders the message after the known records of the other partitions that may have older values of its MQTT topic. */
-    private List<Predecessor> withKnown(List<Predecessor> own, Message message, TopicPartition partition) {
-        if (!ordersPartitions || !state.isSpread()) return own;
-        List<Predecessor> all = own;
-        for (String name :
-                message.retain() ? state.routes().possibleTopicsOf(message.topic()) : List.of(partition.topic())) {
-            TopicImage topic = metadata.image().topics().get(name);
-            boolean isOwn = name.equals(partition.topic());
-            if (topic == null || (isOwn && topic.partitions().size() == 1)) continue;
-            all = known.with(
-                    all,
-                    topic.id(),
-                    partitionsOfOlderValues(message, topic)
-                            .filter(number -> !isOwn || number != partition.partition()));
-        }
-        return all;
-    }
-
-    private IntStream partitionsOfOlderValues(Message message, TopicImage topic) {
-        int count = topic.partitions().size();
-        // A routing rule may have put the older retained value into any partition.
-        if (count <= FULLY_ORDERED_PARTITIONS_MAX || (message.retain() && RoutingSettings.areSet(topic.config())))
-            return IntStream.range(0, count);
-        IntStream current = IntStream.of(hashed(message.topic(), topic), hashed(message.publisher(), topic));
-        if (!message.retain()) return current;
-        byte[] key = message.topic().getBytes(StandardCharsets.UTF_8);
-        IntStream former =
-                state.partitionCountsBelow(count).map(formerCount -> PartitionHash.partition(key, formerCount));
-        return IntStream.concat(current, former).distinct();
-    }
-
     private Consumer<Outcome> noting(Message message, TopicPartition partition, Consumer<Outcome> done) {
         TopicImage topic = metadata.image().topics().get(partition.topic());
         return outcome -> {
@@ -285,14 +247,8 @@ public final class MessageLog {
         TopicImage topic = metadata.image().topics().get(to.topic());
         if (topic != null && topic.config().containsKey(QueueConfig.KEY)) record = MessageRecords.forQueue(record);
 
-        boolean followsOnlyItsTopic =
-                own.isEmpty() && (!message.retain() || state.routes().stored().isEmpty());
-        if (followsOnlyItsTopic
-                && ordersPartitions
-                && state.isSpread()
-                && topic != null
-                && topic.partitions().size() <= FULLY_ORDERED_PARTITIONS_MAX)
-            return known.afterAllOthers(topic.id(), to.partition(), record);
-        return PublisherOrder.after(withKnown(own, message, to), record);
+        return state.isSpread()
+                ? olderValues.follow(record, message.topic(), message.publisher(), to, own)
+                : PublisherOrder.after(own, record, false);
     }
 }

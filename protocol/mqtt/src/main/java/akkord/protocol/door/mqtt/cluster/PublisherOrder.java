@@ -5,17 +5,22 @@ import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.state.Routes;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.CopyId;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.fanout.core.Ordering;
+import akkord.protocol.services.fanout.core.SharedRecord;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * The order of a connection's messages across partitions. A record's last header names the connection's newest record in each other
- * partition, as {@code TOPIC_ID:PARTITION:OFFSET} with commas between them.
+ * The order of messages across partitions. A record's last header names its predecessors as {@code TOPIC_ID:PARTITION:OFFSET}, with commas
+ * between them. From feature level 5 on, an empty topic id repeats the one before it, and the offset {@code eN} is the end of leader epoch N.
  */
 final class PublisherOrder implements Ordering {
 
@@ -25,29 +30,41 @@ final class PublisherOrder implements Ordering {
     private static final ByteString NAME = ByteString.copyFromUtf8(MessageRecords.AFTER);
 
     private final Predicate<TopicIdPartition> isRead;
+    private final MetadataCache metadata;
+    private final Supplier<Routes> routes;
+    private final boolean allowsOvertaking;
 
     // The records of a batch mostly have the same header. The dispatcher's lock guards these fields.
     private String lastText = "";
     private List<Predecessor> lastParsed = List.of();
 
     /** @param isRead whether this node reads the partition for its subscribers */
-    PublisherOrder(Predicate<TopicIdPartition> isRead) {
+    PublisherOrder(
+            Predicate<TopicIdPartition> isRead,
+            MetadataCache metadata,
+            Supplier<Routes> routes,
+            boolean allowsOvertaking) {
         this.isRead = isRead;
+        this.metadata = metadata;
+        this.routes = routes;
+        this.allowsOvertaking = allowsOvertaking;
     }
 
-    static LogRecord after(List<Predecessor> predecessors, LogRecord record) {
-        return predecessors.isEmpty() ? record : record.withHeader(header(predecessors));
+    static LogRecord after(List<Predecessor> predecessors, LogRecord record, boolean omitsRepeatedIds) {
+        return predecessors.isEmpty() ? record : record.withHeader(header(predecessors, omitsRepeatedIds));
     }
 
-    static RecordHeader header(List<Predecessor> predecessors) {
+    static RecordHeader header(List<Predecessor> predecessors, boolean omitsRepeatedIds) {
         StringBuilder text = new StringBuilder();
+        TopicId previous = null;
         for (Predecessor each : predecessors) {
-            if (!text.isEmpty()) text.append(',');
-            text.append(each.partition().topic())
-                    .append(':')
-                    .append(each.partition().partition())
-                    .append(':')
-                    .append(each.offset());
+            TopicId topic = each.partition().topic();
+            if (previous != null) text.append(',');
+            if (!omitsRepeatedIds || !topic.equals(previous)) text.append(topic);
+            text.append(':').append(each.partition().partition()).append(':');
+            if (each.lastEpoch() == EpochOffset.NO_EPOCH) text.append(each.offset());
+            else text.append('e').append(each.lastEpoch());
+            previous = topic;
         }
         return new RecordHeader(NAME, ByteString.copyFromUtf8(text.toString()));
     }
@@ -66,15 +83,21 @@ final class PublisherOrder implements Ordering {
         return lastParsed;
     }
 
-    private static List<Predecessor> parse(String text) {
+    static List<Predecessor> parse(String text) {
         List<Predecessor> all = new ArrayList<>();
+        TopicId topic = null;
         try {
             for (String each : Splitter.on(',').limit(PREDECESSORS_MAX).split(text)) {
                 List<String> parts = Splitter.on(':').limit(3).splitToList(each);
                 if (parts.size() < 3) return List.of();
-                TopicIdPartition partition =
-                        new TopicIdPartition(TopicId.parse(parts.get(0)), Integer.parseInt(parts.get(1)));
-                all.add(new Predecessor(partition, Long.parseLong(parts.get(2))));
+                if (topic == null || !parts.get(0).isEmpty()) topic = TopicId.parse(parts.get(0));
+                TopicIdPartition partition = new TopicIdPartition(topic, Integer.parseInt(parts.get(1)));
+                if (partition.partition() < 0) return List.of();
+                String offset = parts.get(2);
+                all.add(
+                        offset.startsWith("e")
+                                ? Predecessor.endOfEpoch(partition, Integer.parseInt(offset.substring(1)))
+                                : new Predecessor(partition, Long.parseLong(offset)));
             }
         } catch (IllegalArgumentException malformed) {
             return List.of();
@@ -85,5 +108,14 @@ final class PublisherOrder implements Ordering {
     @Override
     public boolean willBeRead(TopicIdPartition partition) {
         return isRead.test(partition);
+    }
+
+    /** A message overtakes only the topics that cannot have older values of its MQTT topic, unless the operator allows more. */
+    @Override
+    public boolean mayOvertake(SharedRecord record, TopicIdPartition unreadable) {
+        if (allowsOvertaking) return true;
+        if (unreadable.topic().equals(record.partition().topic())) return false;
+        String topic = metadata.image().topicNames().get(unreadable.topic());
+        return !routes.get().possibleTopicsOf(record.record().keyText()).contains(topic);
     }
 }

@@ -77,6 +77,10 @@ final class RetainedSearch {
         subscriptions.forEach(each -> each.holdBack(unreached, position));
     }
 
+    void undoRelease() {
+        subscriptions.forEach(Subscription::undoRelease);
+    }
+
     void dropLargePage() {
         if (page != null && page.getEntriesCount() == 1 && bytes() > KEPT_BYTES_MAX) page = null;
     }

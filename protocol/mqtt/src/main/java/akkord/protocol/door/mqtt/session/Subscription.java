@@ -75,6 +75,11 @@ final class Subscription {
         heldBack = Map.copyOf(all);
     }
 
+    /** Holds back the released messages again. */
+    void undoRelease() {
+        if (!released.isEmpty()) holdBack(released, Map.of());
+    }
+
     /** Makes the held-back messages of the partitions that have leaders due. False if there are none, or a search is due already. */
     boolean release(Predicate<TopicIdPartition> isLeaderless) {
         if (retainedAfter != null || heldBack.isEmpty()) return false;

@@ -23,12 +23,14 @@ import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.fanout.core.PartitionLanes;
 import akkord.protocol.services.fanout.core.SharedRecord;
 import akkord.protocol.services.fanout.core.SmallMaps;
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A session's subscriptions, and the choice of its next message: retained messages first, then the log and the shared queues in turn. */
@@ -49,7 +51,10 @@ final class Subscriptions {
     private static final int SHARED_SEARCH_CHARS_MAX = 64 << 10;
 
     /** How often a session with held-back retained messages looks whether their partitions have leaders. */
-    private static final long LEADER_CHECK_MILLIS = 500;
+    private static final int LEADER_CHECK_MILLIS = 500;
+
+    /** Only a search shows whether a partition still waits for another one, so repeated searches back off. */
+    private static final int LEADER_CHECK_MILLIS_MAX = 8000;
 
     private enum LeaderCheck {
         NONE,
@@ -81,8 +86,12 @@ final class Subscriptions {
     private int retainedSyncs;
 
     private int storedPositionHash;
+    private int leaderCheckMillis = LEADER_CHECK_MILLIS;
     private boolean isSharedTurn;
     private LeaderCheck leaderCheck = LeaderCheck.NONE;
+
+    /** The partitions with held-back messages that may have had no leader at the last look. */
+    private Set<TopicIdPartition> awaitedLeaders = Set.of();
 
     Subscriptions(SessionParts parts) {
         this.parts = parts;
@@ -208,11 +217,20 @@ final class Subscriptions {
     /** Null if there is no message now. */
     @Nullable
     WithMessage next() {
-        if (leaderCheck == LeaderCheck.DUE) releaseHeldBack();
+        if (leaderCheck == LeaderCheck.DUE) {
+            leaderCheck = LeaderCheck.NONE;
+            releaseHeldBack();
+        }
         if (retainedSyncs > 0 || steps >= STEPS_PER_TURN) return null;
         WithMessage next = nextRetained();
         if (search == null) searchPosition = Map.of();
         if (next != null || hasRetainedDue()) return next;
+        // Held-back messages precede the newer values that have waited for the same leader.
+        if (!awaitedLeaders.isEmpty() && !awaitedLeaders.stream().allMatch(source::isLeaderless)) {
+            awaitedLeaders = Set.copyOf(Sets.filter(awaitedLeaders, source::isLeaderless));
+            releaseHeldBack();
+            return next();
+        }
         isSharedTurn = !isSharedTurn;
         next = isSharedTurn ? nextShared() : nextLogged();
         if (next != null) return next;
@@ -268,8 +286,11 @@ final class Subscriptions {
             retainedSyncs--;
             own.accept(page);
             if (page.getUnreachedCount() > 0) {
-                own.holdBack(Offsets.of(page.getUnreachedList()), searchPosition);
-                checkLeadersLater();
+                Map<TopicIdPartition, EpochOffset> unreached = Offsets.of(page.getUnreachedList());
+                own.holdBack(unreached, searchPosition);
+                // A blocked partition may have newer values, which the session has already got from the log.
+                if (!unreached.keySet().stream().allMatch(source::isLeaderless)) own.undoRelease();
+                awaitLeaders(Sets.filter(unreached.keySet(), source::isLeaderless));
             }
             done.run();
             parts.advance().run();
@@ -277,22 +298,28 @@ final class Subscriptions {
         });
     }
 
+    private void awaitLeaders(Set<TopicIdPartition> partitions) {
+        awaitedLeaders = Set.copyOf(Sets.union(awaitedLeaders, partitions));
+        checkLeadersLater();
+    }
+
     private void checkLeadersLater() {
         if (leaderCheck != LeaderCheck.NONE) return;
         leaderCheck = LeaderCheck.SCHEDULED;
-        parts.link().after(LEADER_CHECK_MILLIS, () -> {
+        parts.link().after(leaderCheckMillis, () -> {
             leaderCheck = LeaderCheck.DUE;
             parts.advance().run();
         });
     }
 
     private void releaseHeldBack() {
-        leaderCheck = LeaderCheck.NONE;
         for (Subscription each : byFilter.values()) {
             if (search == null && each.release(source::isLeaderless))
                 retainedDue = SmallMaps.with(retainedDue, each.filter, each);
             if (!each.heldBack.isEmpty()) checkLeadersLater();
         }
+        leaderCheckMillis =
+                hasRetainedDue() ? Math.min(2 * leaderCheckMillis, LEADER_CHECK_MILLIS_MAX) : LEADER_CHECK_MILLIS;
         syncRetained(() -> {});
     }
 
@@ -455,7 +482,7 @@ final class Subscriptions {
         byFilter = SmallMaps.with(byFilter, subscription.filter, subscription);
         if (replaced == null) bytes += weight(subscription.filter);
         else replaced.retainedAfter = null;
-        if (!subscription.heldBack.isEmpty()) checkLeadersLater();
+        if (!subscription.heldBack.isEmpty()) awaitLeaders(subscription.heldBack.keySet());
         if (subscription.retainedAfter != null)
             retainedDue = SmallMaps.with(retainedDue, subscription.filter, subscription);
     }

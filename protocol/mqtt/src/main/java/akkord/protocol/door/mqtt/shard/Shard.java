@@ -210,7 +210,7 @@ public final class Shard {
     /**
      * Completes when the shard has read as far as the caller of a query has. Fails while it catches up with the routed topics.
      *
-     * @return the heads that it cannot reach now, as in a partition without a leader
+     * @return the heads that it cannot reach now, in a partition without a leader or in one that waits for it
      */
     CompletionStage<Map<TopicIdPartition, EpochOffset>> reach(
             long stateOffset, Map<TopicIdPartition, EpochOffset> heads) {
@@ -227,7 +227,8 @@ public final class Shard {
                             Map<TopicIdPartition, EpochOffset> left = unreached(
                                     Maps.filterKeys(heads, lane -> own.containsKey(PartitionLanes.partition(lane))));
                             if (unreached(own).keySet().stream()
-                                    .anyMatch(lane -> left.containsKey(lane) && !log.isLeaderless(lane)))
+                                    .anyMatch(lane ->
+                                            left.containsKey(lane) && !log.isLeaderless(lane) && !isBlocked(lane)))
                                 throw unavailable(number);
                             return left;
                         },
@@ -261,6 +262,10 @@ public final class Shard {
     private Map<TopicIdPartition, EpochOffset> unreached(Map<TopicIdPartition, EpochOffset> heads) {
         applyLogged();
         return locked(() -> subscriber == null ? heads : subscriber.unreached(heads));
+    }
+
+    private boolean isBlocked(TopicIdPartition lane) {
+        return locked(() -> subscriber != null && subscriber.isBlocked(lane));
     }
 
     private void adopt(Shard common) {

@@ -59,6 +59,9 @@ final class Client {
     /** For each topic, the last payload that was published with the retain flag and has reached the application. */
     final Map<String, String> lastValues = new HashMap<>();
 
+    /** For each topic, the last payload that has reached the application. */
+    final Map<String, String> lastPayloads = new HashMap<>();
+
     private final World world;
     private final Cluster cluster;
     private final Map<Integer, Sent> unacknowledged = new LinkedHashMap<>();
@@ -222,6 +225,7 @@ final class Client {
     private void deliver(ServerPacket.Publish publish) {
         String payload = publish.message().payload().toStringUtf8();
         if (publish.message().retain()) lastValues.put(publish.message().topic(), payload);
+        lastPayloads.put(publish.message().topic(), payload);
         int times = received.merge(payload, 1, Integer::sum);
         Sent message = cluster.byPayload.get(payload);
         boolean isAfterSubAck = message != null && !cluster.logs.lost.contains(payload) && message.dueTo.contains(this);

@@ -62,6 +62,7 @@ final class Cluster {
         clients.forEach(this::checkMessages);
         if (!logs.isLevelFour) checkCurrentValues();
         checkTransactions();
+        if (!logs.isLevelFour && !hasLosses && world.oneIn(4)) checkLongOutages();
         killAllConnections();
         clients.forEach(this::checkWills);
         checkTables();
@@ -275,6 +276,65 @@ final class Cluster {
         late.connect(world.anyOf(nodes));
         calmDown();
         world.check("current".equals(late.lastValues.get("live/0")), "the held-back value never comes");
+    }
+
+    /**
+     * One topic has values in both partitions, and one of them stays without a leader, twice. Meanwhile nodes restart and sessions move.
+     * A further session begins during the first outage, and returns during the second.
+     */
+    private void checkLongOutages() {
+        int absent = world.random.nextInt(2);
+        Client late = new Client(world, this, "late");
+        List<String> values = new ArrayList<>();
+        for (int outage = 0; outage < 2; outage++) {
+            for (Client client : clients) if (world.oneIn(3)) client.disconnect();
+            world.settle();
+            for (int count = 0; count < 4; count++) {
+                appendValue(values, world.random.nextInt(2));
+                if (world.oneIn(2)) world.settle();
+            }
+            logs.loseLeader(absent);
+            Node stopped = world.anyOf(nodes);
+            killOrRestart(stopped);
+            killOrRestart(stopped);
+            Node started = nodes.get(stopped.self().getId());
+            RetainedMessages shard = started.followRetained("rerouted");
+            late.connect(started);
+            for (int round = 0; round < 3; round++) {
+                appendValue(values, 1 - absent);
+                for (Client client : clients) if (!client.hasSocket()) client.connect(world.anyOf(nodes));
+                rest(2500);
+                nodes.forEach(Node::outlastWaits);
+                world.settle();
+            }
+            if (outage == 0) late.disconnect();
+            world.settle();
+            logs.elect(0);
+            calmDown();
+            String kept = Objects.requireNonNull(shard.get("rerouted"))
+                    .message()
+                    .payload()
+                    .toStringUtf8();
+            world.check(kept.equals(values.get(values.size() - 1)), "the older value", kept, "stays retained");
+            for (Client client : clients) {
+                world.check(client.received.keySet().containsAll(values), client.id, "loses a value in an outage");
+                checkLastValue(client, values);
+            }
+        }
+        checkLastValue(late, values);
+    }
+
+    private void appendValue(List<String> values, int partition) {
+        String value = "level " + values.size();
+        values.add(value);
+        logs.appendAfterOtherPartition(
+                Client.message("live/level", value, 2, partition == 0 && world.oneIn(2)), partition);
+        logs.appendAfterOtherPartition(Client.message("rerouted", value, 1, true), partition);
+    }
+
+    private void checkLastValue(Client client, List<String> values) {
+        String last = String.valueOf(client.lastPayloads.get("live/level"));
+        world.check(last.equals(values.get(values.size() - 1)), client.id, "ends an outage with the older value", last);
     }
 
     /** Only the nodes and subscribers that had read such a value have it. */

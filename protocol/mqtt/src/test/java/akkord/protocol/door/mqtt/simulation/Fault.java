@@ -38,6 +38,11 @@ enum Fault {
     /** A checkpoint does not show that the session has passed a transaction. */
     FORGETS_TRANSACTIONAL_LANE,
 
+    /** After some time, a value overtakes the older ones in a partition without a leader. */
+    OVERTAKES_OFFLINE_PARTITION,
+    /** A value does not follow the records of a former leader that its node has not read. */
+    FOLLOWS_ONLY_KNOWN_OFFSETS,
+
     /** A checkpoint has the node's position instead of the session's. */
     STORES_HEADS,
     /** A session acts on a checkpoint that it has not read back. */

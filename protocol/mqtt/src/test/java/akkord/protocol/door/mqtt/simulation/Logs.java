@@ -15,6 +15,7 @@ import akkord.protocol.services.client.LeaderEpochs;
 import akkord.protocol.services.fanout.core.Ordering;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import akkord.protocol.services.fanout.core.PartitionLanes;
+import akkord.protocol.services.fanout.core.SharedRecord;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -129,6 +130,11 @@ final class Logs {
             public boolean willBeRead(TopicIdPartition partition) {
                 return true;
             }
+
+            @Override
+            public boolean mayOvertake(SharedRecord record, TopicIdPartition unreadable) {
+                return world.fault == Fault.OVERTAKES_OFFLINE_PARTITION;
+            }
         };
     }
 
@@ -171,16 +177,30 @@ final class Logs {
         boolean isByTopic = message.retain() && !isLevelFour && world.fault != Fault.PARTITIONS_RETAINED_BY_CLIENT;
         int partition = partitionOf(isByTopic ? message.topic() : message.publisher());
         List<LogRecord> log = messages.get(partition);
-        LogRecord record = MessageRecords.record(message);
 
         // A node orders the records of one connection across partitions. Here those of one client are ordered.
         Map<Integer, Long> earlier = lastOffsets.computeIfAbsent(message.publisher(), first -> new HashMap<>());
-        predecessors.put(
-                new Origin(PARTITIONS.get(partition), log.size()),
-                earlier.entrySet().stream()
-                        .map(each -> new Predecessor(PARTITIONS.get(each.getKey()), each.getValue()))
-                        .toList());
+        List<Predecessor> after = earlier.entrySet().stream()
+                .map(each -> new Predecessor(PARTITIONS.get(each.getKey()), each.getValue()))
+                .toList();
         earlier.put(partition, (long) log.size());
+        append(message, partition, after);
+    }
+
+    /** Writes to any partition, as after a change of route, through a node that has not read the partition without a leader. */
+    void appendAfterOtherPartition(Message message, int partition) {
+        int other = 1 - partition;
+        Predecessor last = other == leaderless
+                ? Predecessor.endOfEpoch(PARTITIONS.get(other), epochs[other] - 1)
+                : new Predecessor(PARTITIONS.get(other), messages.get(other).size() - 1);
+        boolean isOmitted = other == leaderless && world.fault == Fault.FOLLOWS_ONLY_KNOWN_OFFSETS;
+        append(message, partition, isOmitted ? List.of() : List.of(last));
+    }
+
+    private void append(Message message, int partition, List<Predecessor> after) {
+        List<LogRecord> log = messages.get(partition);
+        LogRecord record = MessageRecords.record(message);
+        predecessors.put(new Origin(PARTITIONS.get(partition), log.size()), after);
         all.add(message);
         world.trace("append", log.size(), message.payload().toStringUtf8());
         log.add(record.at(log.size(), partition).inEpoch(epochs[partition]));

@@ -23,6 +23,8 @@ import akkord.protocol.services.client.LeaderEpochs;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.HeldBytes;
+import akkord.protocol.services.fanout.core.Inbox;
+import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.fanout.core.NameIndex;
 import akkord.protocol.services.fanout.core.Ordering;
 import akkord.protocol.services.fanout.core.PartitionLanes;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -240,6 +243,16 @@ final class Node implements Nodes {
         post(() -> table.due(reaper, world.nowMillis, Integer.MAX_VALUE).forEach(this::review));
     }
 
+    /** Notices a partition without a leader, and lets the time of several waits for a predecessor pass. */
+    void outlastWaits() {
+        post(() -> {
+            for (TopicIdPartition partition : Logs.PARTITIONS)
+                if (cluster.logs.isLeaderless(partition))
+                    dispatcher.awaitLeader(partition, cluster.logs.epoch(partition));
+            for (int check = 0; check < 12; check++) dispatcher.checkWaits(4);
+        });
+    }
+
     void review(String clientId) {
         Reaper.Task task = reviewing.contains(clientId) ? null : reaper.review(table.get(clientId), world.nowMillis);
         if (task == null) return;
@@ -274,6 +287,20 @@ final class Node implements Nodes {
         for (TopicIdPartition partition : Logs.PARTITIONS)
             if (!cluster.logs.isLeaderless(partition))
                 applyRetained(partition, log(partition).size(), cluster.logs.epoch(partition));
+    }
+
+    /** Applies a topic's retained records in the dispatcher's order, as a shard does. */
+    RetainedMessages followRetained(String topic) {
+        RetainedMessages messages = new RetainedMessages(HeapTable::new);
+        RetainedTable shard = new RetainedTable(messages, (message, bytes) -> true);
+        AtomicReference<Inbox> inbox = new AtomicReference<>();
+        Runnable apply = () -> {
+            Inbox own = Objects.requireNonNull(inbox.get());
+            for (Match match = dispatcher.poll(own); match != null; match = dispatcher.poll(own))
+                shard.readLogged(match.record().partition(), match.record().record(), world.nowMillis);
+        };
+        post(() -> inbox.set(dispatcher.resume(Map.of(), List.of(topic), () -> post(apply))));
+        return messages;
     }
 
     private void applyRetained(TopicIdPartition partition, int end, int epoch) {

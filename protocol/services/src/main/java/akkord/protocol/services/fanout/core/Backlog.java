@@ -8,11 +8,8 @@ final class Backlog {
     final ArrayDeque<Match> matches = new ArrayDeque<>(4);
     long bytes;
 
-    /** How many checks have found the first match waiting for a predecessor that no scan can bring. */
+    /** How many checks have found the first match waiting for a predecessor that the node has not read. */
     int stuckChecks;
-
-    /** The first match is delivered without its predecessors. */
-    boolean isOverdue;
 
     SharedRecord first() {
         return matches.element().record();
@@ -22,7 +19,6 @@ final class Backlog {
         Match match = matches.remove();
         bytes -= match.record().weight();
         stuckChecks = 0;
-        isOverdue = false;
         return match;
     }
 }

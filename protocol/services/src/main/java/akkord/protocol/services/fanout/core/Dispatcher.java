@@ -5,7 +5,9 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.LeaderEpochs;
+import akkord.protocol.services.client.TopicCalls.Bounds;
 import akkord.protocol.services.fanout.core.Inbox.Registration;
+import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import com.google.common.collect.Maps;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -127,6 +129,7 @@ public final class Dispatcher {
                     Partition partition = partitions.get(id);
                     return partition == null ? null : partition.head;
                 },
+                this::epochs,
                 id -> Objects.requireNonNull(partitions.get(id)).isPassed(),
                 this::isOffline);
         filters = new FilterTrie<>(syntax);
@@ -162,9 +165,11 @@ public final class Dispatcher {
     /** The partition has no leader in this epoch. Unless it was added, new inboxes begin with the next leader's records. */
     public void awaitLeader(TopicIdPartition id, int epoch) {
         outages.put(id, new Outage(epoch, 0));
+        merger.leaderChanged(id);
     }
 
     private void endOutage(TopicIdPartition lane, LeaderEpochs epochs) {
+        merger.leaderChanged(lane);
         outages.computeIfPresent(
                 PartitionLanes.partition(lane), (same, outage) -> epochs.isBefore(outage.epoch) ? outage : null);
     }
@@ -316,6 +321,7 @@ public final class Dispatcher {
     public @Nullable Match poll(Inbox inbox) {
         Match match = merger.take(inbox);
         if (match != null) {
+            inbox.setBlocked(match.record().partition(), false);
             release(match);
             holding.remove(inbox);
             if (!inbox.isEmpty()) holding.add(inbox);
@@ -491,7 +497,7 @@ public final class Dispatcher {
         return taken;
     }
 
-    /** Call at a fixed interval. A record waits this many calls for a predecessor that cannot be read. */
+    /** Call at a fixed interval. A predecessor that cannot be read for this many calls is overdue. */
     public void checkWaits(int checksMax) {
         for (Partition lane : partitions.values()) {
             if (!PartitionLanes.isTransactional(lane.id)) continue;
@@ -503,6 +509,27 @@ public final class Dispatcher {
         outages.replaceAll((id, outage) -> new Outage(outage.epoch, Math.min(checksMax, outage.checks + 1)));
         merger.check(checksMax);
         hasMoved = true;
+    }
+
+    /** The overdue predecessors that may not exist. The shell asks their leaders, and calls {@link #endFound}. */
+    public List<Predecessor> unconfirmed() {
+        return merger.unconfirmed().stream()
+                .filter(each -> !outages.containsKey(PartitionLanes.partition(each.partition())))
+                .toList();
+    }
+
+    /** @param log must include every acknowledged record */
+    public void endFound(Predecessor asked, Bounds log) {
+        Partition lane = partitions.get(asked.partition());
+        if (lane == null || lane.epochs.current() != log.epochs().current()) return;
+        boolean isPlainLane = isSplit(lane.topic) && !PartitionLanes.isTransactional(lane.id);
+        merger.endFound(asked, isPlainLane ? log.highWatermark() : log.end());
+        hasMoved = true;
+    }
+
+    /** Whether the inbox's next record of this partition waits for a partition that stays unreadable. */
+    public boolean isBlocked(Inbox inbox, TopicIdPartition lane) {
+        return inbox.blocked.contains(lane) || inbox.blocked.contains(PartitionLanes.other(lane));
     }
 
     public int inboxes() {
@@ -589,6 +616,7 @@ public final class Dispatcher {
         hasMoved |= offset != wanted;
         if (offset == partition.head) {
             inbox.clearOffset(partition.id);
+            if (inbox.backlog(partition.id) == null) inbox.setBlocked(partition.id, false);
             return;
         }
         inbox.setOffset(partition.id, offset);
@@ -647,7 +675,7 @@ public final class Dispatcher {
         }
         Backlog backlog = inbox.backlog(offer.partition);
         long bytes = inbox.bytes + (backlog == null ? 0 : backlog.bytes);
-        if (bytes > 0 && bytes >= held.inboxBytesMax()) {
+        if (bytes > 0 && (bytes >= held.inboxBytesMax() || inbox.blocked.contains(offer.partition))) {
             fallbacks++;
             return false;
         }

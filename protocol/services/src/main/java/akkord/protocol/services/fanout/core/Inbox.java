@@ -5,9 +5,11 @@ import akkord.protocol.services.client.EpochOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,9 @@ public final class Inbox {
     /** The leader epochs of the offsets that the node could not check yet. The inbox gets no records of these partitions. */
     Map<TopicIdPartition, Integer> uncheckedEpochs = Map.of();
 
+    /** The partitions whose next match waits for a partition that stays unreadable. Their further records are left in the log. */
+    Set<TopicIdPartition> blocked = Set.of();
+
     /** The last poll found nothing, so the next match calls {@link #onReady}. */
     boolean isIdle = true;
 
@@ -63,6 +68,14 @@ public final class Inbox {
 
     boolean isEmpty() {
         return matches == null && backlogs == null;
+    }
+
+    void setBlocked(TopicIdPartition partition, boolean isBlocked) {
+        if (blocked.contains(partition) == isBlocked) return;
+        Set<TopicIdPartition> changed = new HashSet<>(blocked);
+        if (isBlocked) changed.add(partition);
+        else changed.remove(partition);
+        blocked = Set.copyOf(changed);
     }
 
     void addMatch(Match match) {

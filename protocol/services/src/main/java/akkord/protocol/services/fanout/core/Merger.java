@@ -1,6 +1,7 @@
 package akkord.protocol.services.fanout.core;
 
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.services.client.LeaderEpochs;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,13 +22,22 @@ import org.jspecify.annotations.Nullable;
  * Chooses an inbox's next match so that no record overtakes its predecessors in other partitions. A record that waits also holds back
  * the later records of its partition.
  *
- * <p>A predecessor is committed before its successor is written, so some record is always due. A predecessor may still be unreadable,
- * behind an open transaction or without a leader, and any producer can name a false one. {@link #check} ends such waits.
+ * <p>A predecessor is committed before its successor is written, so some record is always due. If the predecessor stays unreadable, as in
+ * a partition without a leader, {@link Ordering#mayOvertake} decides whether the wait ends (decision 113). A predecessor may also be lost,
+ * or false. Only its partition's leader can tell that: see {@link #endFound}.
  */
 final class Merger {
 
+    /**
+     * The lowest offset of a partition that was awaited for too long.
+     *
+     * @param end of the log, if its leader has said that it lacks the offset; otherwise {@link Long#MAX_VALUE}
+     */
+    private record Overdue(long offset, long end) {}
+
     private final Ordering ordering;
     private final Function<TopicIdPartition, @Nullable Long> heads;
+    private final Function<TopicIdPartition, LeaderEpochs> epochs;
 
     private final Predicate<TopicIdPartition> isPassed;
     private final Predicate<TopicIdPartition> isOffline;
@@ -35,8 +45,8 @@ final class Merger {
     /** The inboxes that have backlogs. */
     private final Set<Inbox> merging = new LinkedHashSet<>();
 
-    /** By partition: the lowest offset that was awaited in vain. No record waits for it or a later one until the head has passed it. */
-    private final Map<TopicIdPartition, Long> overdue = new HashMap<>();
+    /** An entry also stands for all later offsets, until the head passes it or the leader changes. */
+    private final Map<TopicIdPartition, Overdue> overdue = new HashMap<>();
 
     /**
      * @param heads gives null for a partition that is not read
@@ -46,12 +56,14 @@ final class Merger {
     Merger(
             Ordering ordering,
             Function<TopicIdPartition, @Nullable Long> heads,
+            Function<TopicIdPartition, LeaderEpochs> epochs,
             Predicate<TopicIdPartition> isPassed,
             Predicate<TopicIdPartition> isOffline) {
         this.isOffline = isOffline;
         this.isPassed = isPassed;
         this.ordering = ordering;
         this.heads = heads;
+        this.epochs = epochs;
     }
 
     /** Removes the next match that is due. Null if there is none. */
@@ -91,35 +103,38 @@ final class Merger {
         for (Inbox inbox : merging) if (inbox.isIdle && duePartition(inbox) != null) action.accept(inbox);
     }
 
-    /** Ends the waits that this many checks have found stuck. An inbox that is catching up with the log is not stuck. */
+    /** Finds the predecessors that have stayed unread for this many checks, and the backlogs that are blocked. */
     void check(int checksMax) {
         overdue.entrySet()
-                .removeIf(each -> isRead(each.getKey(), each.getValue()) || !ordering.willBeRead(each.getKey()));
-        for (Inbox inbox : merging) if (inbox.isIdle && !needsScan(inbox)) check(inbox, checksMax);
+                .removeIf(each -> isRead(each.getKey(), each.getValue().offset) || !ordering.willBeRead(each.getKey()));
+        for (Inbox inbox : merging)
+            for (Map.Entry<TopicIdPartition, Backlog> each : backlogs(inbox).entrySet()) {
+                Predecessor missing = missing(inbox, each.getValue());
+                inbox.setBlocked(each.getKey(), missing != null && staysUnreadable(inbox, missing));
+                if (missing == null || isRead(missing.partition(), missing.offset()) || isOverdue(missing)) continue;
+                if (++each.getValue().stuckChecks >= checksMax)
+                    overdue.put(missing.partition(), new Overdue(missing.offset(), Long.MAX_VALUE));
+            }
     }
 
-    private void check(Inbox inbox, int checksMax) {
-        Backlog inCycle = null;
-        boolean awaitsUnread = false;
-        for (Backlog backlog : backlogs(inbox).values()) {
-            Predecessor missing = missing(inbox, backlog);
-            if (missing == null) return;
-            boolean isUnread = !isRead(missing.partition(), missing.offset());
-            awaitsUnread |= isUnread;
-            if (++backlog.stuckChecks < checksMax) continue;
-            if (isUnread) overdue.merge(missing.partition(), missing.offset(), Math::min);
-            else inCycle = backlog;
-        }
-        if (inCycle != null && !awaitsUnread) inCycle.isOverdue = true;
+    /** The overdue predecessors whose leaders have yet to tell whether they exist. */
+    List<Predecessor> unconfirmed() {
+        return overdue.entrySet().stream()
+                .filter(each -> each.getValue().end == Long.MAX_VALUE)
+                .map(each -> new Predecessor(each.getKey(), each.getValue().offset))
+                .toList();
     }
 
-    private boolean needsScan(Inbox inbox) {
-        if (inbox.offsets != null)
-            for (Map.Entry<TopicIdPartition, Long> own : inbox.offsets.entrySet())
-                if (inbox.backlog(own.getKey()) == null
-                        && isRead(own.getKey(), own.getValue())
-                        && !isOffline.test(own.getKey())) return true;
-        return false;
+    /** If the log lacks the predecessor, its successors wait only for the records below the end. */
+    void endFound(Predecessor asked, long end) {
+        if (end <= asked.offset())
+            overdue.replace(
+                    asked.partition(), new Overdue(asked.offset(), Long.MAX_VALUE), new Overdue(asked.offset(), end));
+    }
+
+    void leaderChanged(TopicIdPartition lane) {
+        overdue.remove(lane);
+        overdue.remove(PartitionLanes.other(lane));
     }
 
     private Map<TopicIdPartition, Backlog> sort(Inbox inbox) {
@@ -160,33 +175,57 @@ final class Merger {
                 .partition();
     }
 
+    /** Returns the lane and offset for which the backlog's first record waits. */
     private @Nullable Predecessor missing(Inbox inbox, Backlog backlog) {
-        if (backlog.isOverdue) return null;
         SharedRecord first = backlog.first();
         for (Predecessor each : first.predecessors) {
             if (each.partition().equals(first.partition())) continue;
-            if (mustWait(inbox, each)) return each;
+            Predecessor inOwnLane = locate(each, each.partition());
+            if (mustWait(inbox, first, inOwnLane)) return inOwnLane;
             TopicIdPartition other = PartitionLanes.other(each.partition());
             if (other.equals(first.partition()) || heads.apply(other) == null) continue;
-            Predecessor inOtherLane = new Predecessor(other, each.offset());
-            if (mustWait(inbox, inOtherLane)) return inOtherLane;
+            Predecessor inOtherLane = locate(each, other);
+            if (mustWait(inbox, first, inOtherLane)) return inOtherLane;
         }
         return null;
     }
 
-    private boolean mustWait(Inbox inbox, Predecessor predecessor) {
-        TopicIdPartition partition = predecessor.partition();
-        Long head = heads.apply(partition);
-        Long next = inbox.offset(partition);
-        Backlog backlog = inbox.backlog(partition);
-        if (backlog != null) next = backlog.first().offset();
-        if (next == null) next = head;
-        if (next != null && next > predecessor.offset()) return false;
-        if (backlog == null && isOffline.test(partition)) return false;
-        if (isRead(partition, predecessor.offset())) return true;
-        if (head != null && next != null && isPassed.test(partition)) return next < head;
-        Long givenUp = overdue.get(partition);
-        return (givenUp == null || predecessor.offset() < givenUp) && (head != null || ordering.willBeRead(partition));
+    /** Lowers the predecessor's offset to the end of its epoch or of its log, if the node knows them. */
+    private Predecessor locate(Predecessor named, TopicIdPartition lane) {
+        long offset = named.offsetIn(epochs.apply(lane));
+        Overdue late = overdue.get(lane);
+        return new Predecessor(lane, late != null && offset >= late.offset ? Math.min(offset, late.end - 1) : offset);
+    }
+
+    private boolean mustWait(Inbox inbox, SharedRecord record, Predecessor predecessor) {
+        TopicIdPartition lane = predecessor.partition();
+        Long head = heads.apply(lane);
+        long next = nextOffset(inbox, lane, head == null ? 0 : head);
+        if (next > predecessor.offset()) return false;
+        if (head == null ? !ordering.willBeRead(lane) : next >= head && isPassed.test(lane)) return false;
+        return !staysUnreadable(inbox, predecessor) || !ordering.mayOvertake(record, lane);
+    }
+
+    private static long nextOffset(Inbox inbox, TopicIdPartition lane, long head) {
+        Backlog backlog = inbox.backlog(lane);
+        if (backlog != null) return backlog.first().offset();
+        Long own = inbox.offset(lane);
+        if (own == null) return head;
+
+        // An inbox at the end of an epoch has not read the next leader's records, which may begin at any offset.
+        return own == Long.MAX_VALUE ? 0 : own;
+    }
+
+    private boolean staysUnreadable(Inbox inbox, Predecessor predecessor) {
+        TopicIdPartition lane = predecessor.partition();
+        return inbox.blocked.contains(lane)
+                || (inbox.backlog(lane) == null && isOffline.test(lane))
+                || (isOverdue(predecessor) && !isRead(lane, predecessor.offset()));
+    }
+
+    private boolean isOverdue(Predecessor predecessor) {
+        Overdue late = overdue.get(predecessor.partition());
+        return late != null && predecessor.offset() >= late.offset;
     }
 
     private boolean isRead(TopicIdPartition partition, long offset) {

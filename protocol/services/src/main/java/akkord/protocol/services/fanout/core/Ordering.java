@@ -2,6 +2,8 @@ package akkord.protocol.services.fanout.core;
 
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.services.client.EpochOffset;
+import akkord.protocol.services.client.LeaderEpochs;
 import java.util.List;
 
 /** A door's order of records across partitions. Called under the dispatcher's lock, so it must not block. */
@@ -19,11 +21,34 @@ public interface Ordering {
         }
     };
 
-    /** A subscriber gets its records of the partition up to and including the offset first. */
-    record Predecessor(TopicIdPartition partition, long offset) {}
+    /**
+     * A subscriber gets its records of the partition up to and including the offset first.
+     *
+     * @param lastEpoch excludes the records of later leader epochs, unless it is {@link EpochOffset#NO_EPOCH}
+     */
+    record Predecessor(TopicIdPartition partition, long offset, int lastEpoch) {
+
+        public Predecessor(TopicIdPartition partition, long offset) {
+            this(partition, offset, EpochOffset.NO_EPOCH);
+        }
+
+        /** All records of this and earlier epochs, for a writer that does not know where they end. */
+        public static Predecessor endOfEpoch(TopicIdPartition partition, int epoch) {
+            return new Predecessor(partition, Long.MAX_VALUE - 1, epoch);
+        }
+
+        long offsetIn(LeaderEpochs log) {
+            return Math.min(offset, log.endOf(lastEpoch) - 1);
+        }
+    }
 
     List<Predecessor> predecessors(LogRecord record);
 
     /** Whether records should wait for a partition that the dispatcher does not have yet. */
     boolean willBeRead(TopicIdPartition partition);
+
+    /** Whether the record stops waiting for predecessors in a partition that stays unreadable. */
+    default boolean mayOvertake(SharedRecord record, TopicIdPartition unreadable) {
+        return true;
+    }
 }

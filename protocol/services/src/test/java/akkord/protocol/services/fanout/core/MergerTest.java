@@ -7,7 +7,9 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.LeaderEpochs;
+import akkord.protocol.services.client.TopicCalls.Bounds;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,7 @@ class MergerTest {
         final Dispatcher dispatcher =
                 new Dispatcher(FilterSyntax.MQTT, (topic, record) -> record.keyText(), this, held);
         boolean isReady = true;
+        List<TopicIdPartition> overtakable = List.of(id(0), id(1), id(2));
         Inbox inbox;
 
         World() {
@@ -49,6 +52,18 @@ class MergerTest {
         @Override
         public boolean willBeRead(TopicIdPartition partition) {
             return true;
+        }
+
+        @Override
+        public boolean mayOvertake(SharedRecord record, TopicIdPartition unreadable) {
+            return overtakable.contains(unreadable);
+        }
+
+        void answerAsLeaders() {
+            for (Predecessor asked : dispatcher.unconfirmed()) {
+                int end = logs.get(asked.partition().partition()).size();
+                dispatcher.endFound(asked, new Bounds(0, end, end, false, LeaderEpochs.FIRST));
+            }
         }
 
         void write(int log, String key) {
@@ -189,6 +204,56 @@ class MergerTest {
         assertThat(world.received).isEmpty();
         world.check(1);
         assertThat(world.received).containsExactly(1);
+    }
+
+    @Test
+    void aRecordThatMayNotOvertakeWaitsForAllRecordsThatTheLeaderHas() {
+        for (long named : List.of(0L, 99L)) {
+            World world = new World();
+            world.overtakable = List.of();
+            world.write(0, "wanted");
+            world.write(1, "wanted", List.of(new Ordering.Predecessor(id(0), named)));
+            world.read(1);
+
+            world.check(10 * CHECKS_MAX);
+            world.answerAsLeaders();
+            world.check(10 * CHECKS_MAX);
+            assertThat(world.received).isEmpty();
+
+            world.read(0);
+            world.check(CHECKS_MAX);
+            world.answerAsLeaders();
+            world.check(0);
+            assertThat(world.received).containsExactly(0, 1);
+        }
+    }
+
+    @Test
+    void aBlockedPartitionHoldsNoFurtherRecordsAndUnrelatedOnesOvertakeIt() {
+        World world = new World();
+        world.overtakable = List.of(id(1));
+        world.write(0, "wanted");
+        world.dispatcher.awaitLeader(id(0), 1);
+        world.write(1, "wanted", List.of(Ordering.Predecessor.endOfEpoch(id(0), 0)));
+        world.write(2, "wanted", List.of(new Ordering.Predecessor(id(1), 0)));
+        world.read(1);
+        world.read(2);
+        world.check(10 * CHECKS_MAX);
+        long heldBytes = world.held.get();
+        world.write(1, "wanted");
+        world.read(1);
+
+        assertThat(world.received).containsExactly(2);
+        assertThat(world.held.get()).isEqualTo(heldBytes);
+        assertThat(world.dispatcher.isBlocked(world.inbox, id(1))).isTrue();
+
+        world.dispatcher.changeLeader(id(0), 0, new LeaderEpochs(2, ImmutableSortedMap.of(0, 1L)));
+        world.read(0);
+        do world.check(0);
+        while (world.scan());
+
+        assertThat(world.received).containsExactly(2, 0, 1, 3);
+        assertThat(world.dispatcher.isBlocked(world.inbox, id(1))).isFalse();
     }
 
     private static TopicIdPartition id(int partition) {

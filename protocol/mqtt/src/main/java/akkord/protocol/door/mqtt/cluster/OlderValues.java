@@ -1,0 +1,122 @@
+package akkord.protocol.door.mqtt.cluster;
+
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.codec.PartitionHash;
+import akkord.protocol.config.RoutingSettings;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.state.Routes;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.services.client.EpochOffset;
+import akkord.protocol.services.fanout.core.Ordering.Predecessor;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Orders a new message after the records of all other partitions that may have older values of its MQTT topic (decision 113). Any thread. */
+final class OlderValues {
+
+    private final KnownOffsets known;
+    private final int partitionsMax;
+    private final Function<String, @Nullable TopicImage> topics;
+    private final Supplier<Routes> routes;
+    private final IntFunction<IntStream> formerCounts;
+
+    /**
+     * @param partitionsMax in a larger topic, a message follows only the partitions of its MQTT topic and of its client; 0 orders nothing
+     * @param formerCounts gives the numbers of partitions that a topic may have had before its present number
+     */
+    OlderValues(
+            KnownOffsets known,
+            int partitionsMax,
+            Function<String, @Nullable TopicImage> topics,
+            Supplier<Routes> routes,
+            IntFunction<IntStream> formerCounts) {
+        this.known = known;
+        this.partitionsMax = partitionsMax;
+        this.topics = topics;
+        this.routes = routes;
+        this.formerCounts = formerCounts;
+    }
+
+    /**
+     * Adds the header that names the record's predecessors.
+     *
+     * @param own the earlier records of the publisher's connection
+     */
+    LogRecord follow(LogRecord record, String name, String publisher, TopicPartition to, List<Predecessor> own) {
+        TopicImage target = topics.apply(to.topic());
+        if (partitionsMax == 0 || target == null) return record;
+        List<String> possible = routes.get().possibleTopicsOf(name);
+        if (own.isEmpty()
+                && possible.size() == 1
+                && target.partitions().size() <= partitionsMax
+                && knowsAllLeaders(target)) return known.afterAllOthers(target.id(), to.partition(), record);
+
+        List<Predecessor> all = new ArrayList<>(own);
+        for (String each : possible) {
+            TopicImage topic = topics.apply(each);
+            if (topic == null) continue;
+            boolean isTarget = each.equals(to.topic());
+            partitions(topic, name, publisher, MessageRecords.isRetained(record))
+                    .forEach(number -> {
+                        if (!isTarget || number != to.partition()) addLastRecord(all, topic, number, isTarget);
+                    });
+        }
+        return PublisherOrder.after(
+                all.subList(0, Math.min(all.size(), PublisherOrder.PREDECESSORS_MAX)), record, true);
+    }
+
+    private void addLastRecord(List<Predecessor> all, TopicImage topic, int number, boolean isTarget) {
+        TopicIdPartition partition = new TopicIdPartition(topic.id(), number);
+        // A former leader may have acknowledged records that this node has not read. If the node has read from it
+        // at all, those are recent, and matter only where the MQTT topic's values still go.
+        if (!knowsLeader(topic, number)
+                && (known.epoch(topic.id(), number) == EpochOffset.NO_EPOCH || (isTarget && !isRoutedByKey(topic))))
+            all.add(Predecessor.endOfEpoch(
+                    partition, topic.partitions().get(number).leaderEpoch() - 1));
+
+        long offset = known.last(partition);
+        if (offset < 0) return;
+        all.removeIf(each -> each.partition().equals(partition) && each.offset() <= offset);
+        all.add(new Predecessor(partition, offset));
+    }
+
+    private boolean knowsAllLeaders(TopicImage topic) {
+        for (int number = 0; number < topic.partitions().size(); number++)
+            if (!knowsLeader(topic, number)) return false;
+        return true;
+    }
+
+    /** Losing the leader also begins a new epoch. */
+    private boolean knowsLeader(TopicImage topic, int number) {
+        int epoch = topic.partitions().get(number).leaderEpoch();
+        return epoch == 0 || epoch <= known.epoch(topic.id(), number);
+    }
+
+    private static boolean isRoutedByKey(TopicImage topic) {
+        return RoutingSettings.areSet(topic.config())
+                && RoutingSettings.of(topic.config()).by().equals(RoutingSettings.DEFAULT.by());
+    }
+
+    private IntStream partitions(TopicImage topic, String name, String publisher, boolean isRetained) {
+        int count = topic.partitions().size();
+        // A routing rule may have put the older retained value into any partition.
+        if (count <= partitionsMax || (isRetained && RoutingSettings.areSet(topic.config())))
+            return IntStream.range(0, count);
+
+        byte[] key = name.getBytes(StandardCharsets.UTF_8);
+        IntStream current = IntStream.of(
+                PartitionHash.partition(key, count),
+                PartitionHash.partition(publisher.getBytes(StandardCharsets.UTF_8), count));
+        if (!isRetained) return current;
+        return IntStream.concat(current, formerCounts.apply(count).map(former -> PartitionHash.partition(key, former)))
+                .distinct();
+    }
+}
