@@ -3,18 +3,17 @@ package akkord.protocol.door.mqtt.cluster;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.shard.SessionSnapshot;
 import akkord.protocol.door.mqtt.shard.ShardQueries;
 import akkord.protocol.door.mqtt.state.LastChanges;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
-import akkord.protocol.door.mqtt.state.OwnersCodec;
 import akkord.protocol.door.mqtt.state.SessionCopy;
 import akkord.protocol.door.mqtt.state.SessionRecords;
 import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.MqttPresence;
-import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
 import akkord.protocol.partition.EventLoops;
 import akkord.protocol.services.client.LeaderEpochs;
@@ -26,7 +25,6 @@ import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -224,19 +222,17 @@ public final class SessionWatches {
     }
 
     private void lookUp(Tail tail, SessionWatch watch) {
-        ReadMqttShardsRequest request = ReadMqttShardsRequest.newBuilder()
-                .putShards(watch.shard, tail.changes.endOf(watch.owners.clientId(), tail.nextOffset))
-                .setSession(watch.owners.clientId())
-                .build();
+        String clientId = watch.owners.clientId();
+        long offset = tail.changes.endOf(clientId, tail.nextOffset);
         tail.lookups
                 .take(1)
                 .thenComposeAsync(
                         turn -> {
                             requireCurrent(watch);
-                            return queries.ask(request);
+                            return queries.session(watch.shard, offset, clientId);
                         },
                         executor)
-                .thenAccept(pages -> load(watch, Objects.requireNonNull(pages.get(watch.shard))))
+                .thenAccept(snapshot -> load(watch, snapshot))
                 .whenComplete((done, failure) -> {
                     tail.lookups.giveBack(1);
                     if (failure == null) watch.completeLoad();
@@ -251,15 +247,9 @@ public final class SessionWatches {
                     .asRuntimeException();
     }
 
-    private synchronized void load(SessionWatch watch, MqttShardPage page) {
+    private synchronized void load(SessionWatch watch, SessionSnapshot snapshot) {
         requireCurrent(watch);
-        try {
-            Owners snapshot = OwnersCodec.INSTANCE.decode(
-                    watch.owners.clientId(), page.getEntries(0).getValue());
-            set(watch, watch.copy.load(snapshot, page.getNextOffset()));
-        } catch (InvalidProtocolBufferException invalid) {
-            throw new IllegalStateException("a node has sent an invalid session", invalid);
-        }
+        set(watch, watch.copy.load(snapshot.owners(), snapshot.nextOffset()));
     }
 
     private void apply(Tail tail, StateKey key, LogRecord record) {

@@ -96,7 +96,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         this.broker = broker;
         this.connection = connection;
         reader = new PacketReader(broker.settings().session().packets());
-        output = new Output(connection, () -> run(this::advance));
+        output = new Output(connection, this, this::advance);
     }
 
     public static void serve(Broker broker, DoorConnection connection) {
@@ -133,11 +133,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     @Override
     public void wake() {
-        execute(() -> {
-            advance();
-            // Flushing now lets all subscribers of a message use the same buffer in turn.
-            output.flush();
-        });
+        execute(output::deliverAndFlush);
     }
 
     /** Rounds the time down to a tenth of the delay, so that the checkpoints of many sessions share their batches. */
@@ -358,17 +354,21 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     private void awaitState(Connect connect, Login login) {
         connection.loggedIn();
-        whenDone(broker.ready(), () -> {
-            SessionWatch own = broker.watches().acquire(clientId);
-            watch = own;
-            // The sync gives the connection all routes and rules that were set before its CONNECT.
-            whenDone(
-                            own.loaded().thenCombine(broker.state().sync(), (loaded, synced) -> own),
-                            () -> open(connect, login, own))
-                    .thenRun(() -> execute(() -> {
-                        if (session == null) broker.release(token, own);
-                    }));
-        });
+        CompletableFuture<Void> ready = broker.ready().toCompletableFuture();
+        if (ready.isDone() && !ready.isCompletedExceptionally()) awaitSession(connect, login);
+        else whenDone(ready, () -> awaitSession(connect, login));
+    }
+
+    private void awaitSession(Connect connect, Login login) {
+        SessionWatch own = broker.watches().acquire(clientId);
+        watch = own;
+        // The sync gives the connection all routes and rules that were set before its CONNECT.
+        whenDone(
+                        own.loaded().thenCombine(broker.state().sync(), (loaded, synced) -> own),
+                        () -> open(connect, login, own))
+                .thenRun(() -> execute(() -> {
+                    if (session == null) broker.release(token, own);
+                }));
     }
 
     /** Runs the next step of CONNECT on the event loop, or refuses the connection. */

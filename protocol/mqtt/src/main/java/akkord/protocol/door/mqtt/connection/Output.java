@@ -25,6 +25,7 @@ final class Output implements Runnable {
 
     private final DoorConnection connection;
     private final Channel channel;
+    private final ConnectionLoop loop;
     private final Runnable deliver;
     private Turn turn = Turn.NONE;
     private PacketWriter writer = BEFORE_CONNECT;
@@ -32,7 +33,8 @@ final class Output implements Runnable {
     private boolean isFlushDue;
 
     /** @param deliver has the session send messages */
-    Output(DoorConnection connection, Runnable deliver) {
+    Output(DoorConnection connection, ConnectionLoop loop, Runnable deliver) {
+        this.loop = loop;
         this.connection = connection;
         this.deliver = deliver;
         channel = connection.channel();
@@ -53,10 +55,22 @@ final class Output implements Runnable {
     private void onTurn() {
         if (turn == Turn.WAITING) {
             turn = Turn.GRANTED;
-            deliver.run();
+            loop.run(deliver);
             flush();
         }
         turn = Turn.NONE;
+    }
+
+    /** Has the session send its messages, and writes them without a further task. All subscribers of a message then use one buffer in turn. */
+    void deliverAndFlush() {
+        boolean wasFlushDue = isFlushDue;
+        isFlushDue = true;
+        try {
+            deliver.run();
+        } finally {
+            isFlushDue = wasFlushDue;
+            flush();
+        }
     }
 
     void use(PacketWriter clients) {

@@ -76,7 +76,8 @@ final class Outbox {
     /** For a change whose loss can only repeat a message at QoS 0 or 1. */
     void checkpointSoon() {
         hasChanged = true;
-        if (isTimerSet) return;
+        // A checkpoint that is due will have this change too.
+        if (isTimerSet || isDue) return;
         isTimerSet = true;
         link.within(checkpointDelayMillis, () -> {
             isTimerSet = false;

@@ -27,7 +27,9 @@ final class RetainedSearch {
     private static final int KEPT_BYTES_MAX = 64 << 10;
 
     private final List<Subscription> subscriptions;
-    private final FilterTrie<Subscription> filters = new FilterTrie<>(FilterSyntax.MQTT);
+
+    /** Null until a page has an entry. Many searches find none. */
+    private @Nullable FilterTrie<Subscription> filters;
     /** The subscriptions that match the page's current entry and have not had its message. */
     private final ArrayDeque<Subscription> matching = new ArrayDeque<>(1);
 
@@ -40,7 +42,6 @@ final class RetainedSearch {
 
     RetainedSearch(List<Subscription> subscriptions) {
         this.subscriptions = subscriptions;
-        subscriptions.forEach(each -> filters.add(each.filter, each));
         after = subscriptions.stream()
                 .map(each -> RetainedMessages.key(Objects.requireNonNull(each.retainedAfter)))
                 .min(Comparator.naturalOrder())
@@ -90,7 +91,7 @@ final class RetainedSearch {
     Found step() {
         MqttShardPage own = Objects.requireNonNull(page);
         if (matching.isEmpty() && nextEntry < own.getEntriesCount())
-            filters.match(RetainedMessages.topic(own.getEntries(nextEntry++).getKey()), matching::add);
+            trie().match(RetainedMessages.topic(own.getEntries(nextEntry++).getKey()), matching::add);
         Subscription next = matching.poll();
         Found found = next == null ? null : found(next, own.getEntries(nextEntry - 1));
         if (matching.isEmpty() && nextEntry == own.getEntriesCount()) {
@@ -100,6 +101,14 @@ final class RetainedSearch {
             if (isDone) subscriptions.forEach(each -> each.retainedAfter = null);
         }
         return found;
+    }
+
+    private FilterTrie<Subscription> trie() {
+        if (filters == null) {
+            filters = new FilterTrie<>(FilterSyntax.MQTT);
+            for (Subscription each : subscriptions) filters.add(each.filter, each);
+        }
+        return filters;
     }
 
     private static @Nullable Found found(Subscription subscription, MqttShardEntry entry) {

@@ -46,27 +46,28 @@ final class SubscriptionCheckpoints {
 
     /** @param stored has its sequence */
     void store(Map<String, Subscription> byFilter, MqttSession.Builder stored, boolean allowsChanges) {
+        if (hasWhole() && bytesUntilWhole > 0 && storeChanges(byFilter, stored)) return;
+        bytesUntilWhole = add(byFilter.values(), stored, allowsChanges);
+        wholeSequence = stored.getSequence();
+        whole = allowsChanges && bytesUntilWhole > WHOLE_BYTES_MAX
+                ? byFilter.values().stream().collect(Collectors.toMap(each -> each.filter, Written::of))
+                : Map.of();
+    }
+
+    /** Stores nothing and returns false if a shared subscription has changed, which needs a whole checkpoint. */
+    private boolean storeChanges(Map<String, Subscription> byFilter, MqttSession.Builder stored) {
         List<Subscription> changed = new ArrayList<>();
         for (Subscription each : byFilter.values())
             if (!Written.of(each).equals(whole.get(each.filter))) changed.add(each);
         List<String> removed = whole.keySet().stream()
                 .filter(filter -> !byFilter.containsKey(filter))
                 .toList();
-        boolean isWhole = whole.isEmpty()
-                || bytesUntilWhole <= 0
-                || changed.stream().anyMatch(Subscription::isShared)
-                || removed.stream().anyMatch(TopicFilters::isShared);
-        if (!isWhole) {
-            stored.setBaseSequence(wholeSequence).addAllRemovedFilters(removed);
-            bytesUntilWhole -= add(changed, stored, true)
-                    + removed.stream().mapToLong(String::length).sum();
-            return;
-        }
-        bytesUntilWhole = add(byFilter.values(), stored, allowsChanges);
-        wholeSequence = stored.getSequence();
-        whole = allowsChanges && bytesUntilWhole > WHOLE_BYTES_MAX
-                ? byFilter.values().stream().collect(Collectors.toMap(each -> each.filter, Written::of))
-                : Map.of();
+        if (changed.stream().anyMatch(Subscription::isShared)
+                || removed.stream().anyMatch(TopicFilters::isShared)) return false;
+        stored.setBaseSequence(wholeSequence).addAllRemovedFilters(removed);
+        bytesUntilWhole -= add(changed, stored, true)
+                + removed.stream().mapToLong(String::length).sum();
+        return true;
     }
 
     /** Whether the next checkpoint may build on an earlier one. If not, this object need not be kept. */
@@ -95,7 +96,7 @@ final class SubscriptionCheckpoints {
 
     /** Returns the added bytes. The node that fills the queue of a shared subscription reads its start from the subscription itself. */
     private static long add(Collection<Subscription> subscriptions, MqttSession.Builder stored, boolean sharesStarts) {
-        IdentityHashMap<Map<TopicIdPartition, EpochOffset>, Integer> numbers = new IdentityHashMap<>();
+        IdentityHashMap<Map<TopicIdPartition, EpochOffset>, Integer> numbers = new IdentityHashMap<>(1);
         long bytes = 0;
         for (Subscription each : subscriptions) {
             MqttStoredSubscription.Builder next = each.stored();

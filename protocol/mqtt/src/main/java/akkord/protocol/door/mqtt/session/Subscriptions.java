@@ -129,7 +129,7 @@ final class Subscriptions {
         offlineUntil = beyond(offlineUntil, position);
         // The subscriptions of one SUBSCRIBE keep sharing their start.
         IdentityHashMap<Map<TopicIdPartition, EpochOffset>, Map<TopicIdPartition, EpochOffset>> left =
-                new IdentityHashMap<>();
+                new IdentityHashMap<>(1);
         for (Subscription each : byFilter.values())
             if (TopicFilters.isLog(each.filter)) each.start = source.logPosition(each.filter);
             else if (!each.isShared()) each.start = left.computeIfAbsent(each.start, start -> beyond(start, position));

@@ -7,6 +7,7 @@ import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.grpc.v1.MqttSession;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,11 +42,13 @@ record Takeover(@Nullable MqttSession session, @Nullable Message will) {
 
     /** The nodes that may have a message or will of an earlier connection under way. */
     static Set<MqttNode> writers(Owners owners, long ownToken, Predicate<MqttNode> isAlive) {
-        List<MqttPresence> others = owners.all().stream()
-                .filter(owner -> owner.token() != ownToken && owner.hasPresence())
-                .map(Owner::presence)
-                .toList();
-        boolean hasWill = others.stream().anyMatch(MqttPresence::hasWill);
+        List<MqttPresence> others = new ArrayList<>(1);
+        boolean hasWill = false;
+        for (Owner owner : owners.all()) {
+            if (owner.token() == ownToken || !owner.hasPresence()) continue;
+            others.add(owner.presence());
+            hasWill |= owner.presence().hasWill();
+        }
         Set<MqttNode> writers = new LinkedHashSet<>();
         for (MqttPresence other : others) {
             writers.addAll(other.getWritersList());

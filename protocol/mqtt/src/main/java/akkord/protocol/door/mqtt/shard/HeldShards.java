@@ -10,6 +10,7 @@ import akkord.protocol.grpc.v1.ReadMqttShardsResponse;
 import akkord.protocol.services.client.EpochOffset;
 import com.google.common.base.Suppliers;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,11 +102,14 @@ public final class HeldShards {
 
     /** Answers a query of this or another node. Fails with UNAVAILABLE unless all its shards are loaded. */
     public CompletionStage<ReadMqttShardsResponse> read(ReadMqttShardsRequest in) {
-        return CompletableFuture.completedFuture(in).thenComposeAsync(this::reachAndAnswer, context.executor());
+        return CompletableFuture.completedFuture(in)
+                .thenComposeAsync(this::reachAndAnswer, context.executor())
+                .thenApply(pages ->
+                        ReadMqttShardsResponse.newBuilder().putAllPages(pages).build());
     }
 
     /** As {@link #read}, but empty if the query fails or would have to wait for records. */
-    CompletionStage<Optional<ReadMqttShardsResponse>> tryRead(ReadMqttShardsRequest in) {
+    CompletionStage<Optional<Map<Integer, MqttShardPage>>> tryRead(ReadMqttShardsRequest in) {
         return CompletableFuture.supplyAsync(
                         () -> Optional.ofNullable(
                                 reachAndAnswer(in).toCompletableFuture().getNow(null)),
@@ -113,7 +117,11 @@ public final class HeldShards {
                 .exceptionally(failure -> Optional.empty());
     }
 
-    private CompletionStage<ReadMqttShardsResponse> reachAndAnswer(ReadMqttShardsRequest in) {
+    CompletionStage<SessionSnapshot> readSession(Shard shard, String clientId) {
+        return CompletableFuture.supplyAsync(() -> shard.session(clientId), context.executor());
+    }
+
+    private CompletionStage<Map<Integer, MqttShardPage>> reachAndAnswer(ReadMqttShardsRequest in) {
         List<Shard> shards =
                 in.getShardsMap().keySet().stream().map(this::require).toList();
         Map<TopicIdPartition, EpochOffset> heads = Offsets.of(in.getHeadsList());
@@ -127,16 +135,16 @@ public final class HeldShards {
         return reached.thenApply(all -> {
             Supplier<RetainedMessages.Matcher> matcher = Suppliers.memoize(
                     () -> new RetainedMessages.Matcher(in.getRetainedFilters().getFiltersList()));
-            ReadMqttShardsResponse.Builder response = ReadMqttShardsResponse.newBuilder();
+            Map<Integer, MqttShardPage> pages = new LinkedHashMap<>();
             for (Shard shard : shards) {
                 MqttShardPage page = shard.answer(in, matcher);
                 if (!unreached.isEmpty())
                     page = page.toBuilder()
                             .addAllUnreached(Offsets.stored(unreached))
                             .build();
-                response.putPages(shard.number(), page);
+                pages.put(shard.number(), page);
             }
-            return response.build();
+            return pages;
         });
     }
 

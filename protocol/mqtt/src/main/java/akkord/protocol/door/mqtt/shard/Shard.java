@@ -154,6 +154,14 @@ public final class Shard {
                 .build());
     }
 
+    SessionSnapshot session(String clientId) {
+        return locked(() -> new SessionSnapshot(sessions.get(clientId), stateEnd));
+    }
+
+    boolean hasReadSessionsTo(long offset) {
+        return stateEnd >= offset;
+    }
+
     /** Answers a query from what the shard has now. */
     MqttShardPage answer(ReadMqttShardsRequest in, Supplier<RetainedMessages.Matcher> matcher) {
         long nowMillis = System.currentTimeMillis();

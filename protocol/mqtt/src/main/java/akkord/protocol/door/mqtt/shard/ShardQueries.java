@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.shard;
 
+import akkord.protocol.door.mqtt.state.OwnersCodec;
 import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttClient;
 import akkord.protocol.grpc.v1.MqttShardPage;
@@ -10,6 +11,7 @@ import akkord.protocol.services.access.PeerPorts;
 import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.collect.Maps;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,9 +61,32 @@ public final class ShardQueries {
         for (int shard : request.getShardsMap().keySet()) if (held.get(shard) == null) return askHolders(request);
         // Most answers of this node's own shards need no timers.
         return held.tryRead(request)
-                .thenCompose(response -> response.isPresent()
-                        ? CompletableFuture.completedFuture(response.get().getPagesMap())
-                        : askHolders(request));
+                .thenCompose(response ->
+                        response.isPresent() ? CompletableFuture.completedFuture(response.get()) : askHolders(request));
+    }
+
+    /** Returns a client id's owners once their shard has read up to the offset. A shard of this node passes them without encoding. */
+    public CompletionStage<SessionSnapshot> session(int shard, long offset, String clientId) {
+        Shard own = held.get(shard);
+        if (own == null || !own.hasReadSessionsTo(offset)) return askForSession(shard, offset, clientId);
+        return held.readSession(own, clientId).exceptionallyCompose(dropped -> askForSession(shard, offset, clientId));
+    }
+
+    private CompletionStage<SessionSnapshot> askForSession(int shard, long offset, String clientId) {
+        return askHolders(ReadMqttShardsRequest.newBuilder()
+                        .putShards(shard, offset)
+                        .setSession(clientId)
+                        .build())
+                .thenApply(pages -> snapshot(clientId, Objects.requireNonNull(pages.get(shard))));
+    }
+
+    private static SessionSnapshot snapshot(String clientId, MqttShardPage page) {
+        try {
+            return new SessionSnapshot(
+                    OwnersCodec.INSTANCE.decode(clientId, page.getEntries(0).getValue()), page.getNextOffset());
+        } catch (InvalidProtocolBufferException invalid) {
+            throw new IllegalStateException("a node has sent an invalid session", invalid);
+        }
     }
 
     private CompletionStage<Map<Integer, MqttShardPage>> askHolders(ReadMqttShardsRequest request) {

@@ -96,7 +96,7 @@ public record Owner(
 
     /** This owner as it will be once its connection has ended. */
     public Owner disconnected(long nowMillis) {
-        return new Owner(token, offline(nowMillis).build(), checkpoint);
+        return isOnline() ? new Owner(token, offline(nowMillis).build(), checkpoint) : this;
     }
 
     /** Zero seconds have passed even if the clock of the node that wrote the presence is ahead. */

@@ -71,7 +71,7 @@ public final class RetainedMessages {
 
         public Matcher(List<String> filters) {
             levels = filters.size() == 1 ? TopicFilters.levels(filters.get(0)) : null;
-            filters.forEach(filter -> trie.add(filter, filter));
+            if (levels == null) filters.forEach(filter -> trie.add(filter, filter));
         }
 
         private @Nullable String skip(String key) {

@@ -63,8 +63,8 @@ public final class SessionRecords {
             if (change.key().kind() != StateKey.Kind.PRESENCE) checkpoint = Checkpoint.after(checkpoint, change);
             else presence = value == null ? Owner.NO_PRESENCE : accepted(before, old, parse(value), offset);
             Owner next = new Owner(token, presence, checkpoint);
-            List<Owner> all = new ArrayList<>(before.all());
-            all.removeIf(owner -> owner.token() == token);
+            List<Owner> all = new ArrayList<>(before.all().size() + 1);
+            for (Owner owner : before.all()) if (owner.token() != token) all.add(owner);
             // An ignored presence stays as an owner without one, so that the reaper deletes its record again.
             if (value != null || next.hasPresence() || checkpoint != null) all.add(next);
             return new Owners(before.clientId(), List.copyOf(all));
@@ -73,18 +73,18 @@ public final class SessionRecords {
         }
     }
 
-    private MqttPresence parse(ByteString value) throws InvalidProtocolBufferException {
-        MqttPresence parsed = MqttPresence.parseFrom(value);
-        MqttPresence.Builder shared = parsed.toBuilder()
-                .clearConnectedMs()
-                .setPrincipal(common(String.class, parsed.getPrincipal()))
-                .setAddress(common(String.class, parsed.getAddress()));
-        if (Integer.toUnsignedLong(parsed.getSessionExpirySeconds()) > expirySecondsMax)
-            shared.setSessionExpirySeconds((int) expirySecondsMax);
-        if (parsed.hasNode()) shared.setNode(common(MqttNode.class, parsed.getNode()));
+    private MqttPresence.Builder parse(ByteString value) throws InvalidProtocolBufferException {
+        MqttPresence.Builder presence = MqttPresence.newBuilder().mergeFrom(value);
+        presence.clearConnectedMs()
+                .setPrincipal(common(String.class, presence.getPrincipal()))
+                .setAddress(common(String.class, presence.getAddress()));
+        if (Integer.toUnsignedLong(presence.getSessionExpirySeconds()) > expirySecondsMax)
+            presence.setSessionExpirySeconds((int) expirySecondsMax);
+        if (presence.hasNode()) presence.setNode(common(MqttNode.class, presence.getNode()));
+        if (presence.getWritersCount() == 0) return presence;
+        MqttPresence writers = withWriters(List.copyOf(presence.getWritersList()));
         // Merging takes over the other message's list.
-        if (parsed.getWritersCount() > 0) shared.clearWriters().mergeFrom(withWriters(parsed.getWritersList()));
-        return shared.build();
+        return presence.clearWriters().mergeFrom(writers);
     }
 
     private MqttPresence withWriters(List<MqttNode> writers) {
@@ -100,15 +100,15 @@ public final class SessionRecords {
         return type.cast(known);
     }
 
-    private MqttPresence accepted(Owners owners, @Nullable Owner old, MqttPresence written, long offset) {
+    private MqttPresence accepted(Owners owners, @Nullable Owner old, MqttPresence.Builder written, long offset) {
         if (written.getPhase() == Phase.PHASE_CLAIMED) {
             // In a topic that was restored from a backup, an offset may be below the stored generations.
             long generation = firstGeneration + offset;
             for (Owner other : owners.all()) generation = Math.max(generation, other.generation() + 1);
-            return written.toBuilder().setGeneration(generation).build();
+            return written.setGeneration(generation).build();
         }
         boolean isUnknown = old == null || !old.hasPresence();
         boolean wasDeleted = isUnknown && written.getGeneration() >= completeFrom;
-        return wasDeleted || written.getGeneration() < 0 ? Owner.NO_PRESENCE : written;
+        return wasDeleted || written.getGeneration() < 0 ? Owner.NO_PRESENCE : written.build();
     }
 }

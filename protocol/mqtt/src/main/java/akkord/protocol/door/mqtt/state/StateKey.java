@@ -31,6 +31,8 @@ public record StateKey(Kind kind, String name, String qualifier) {
         private final String stored = name().toLowerCase(Locale.ROOT);
     }
 
+    private static final Kind[] KINDS = Kind.values();
+
     /** From this record on, no connection uses the common shard. */
     public static final StateKey SEALED = new StateKey(Kind.LAYOUT, "sealed", "");
 
@@ -86,7 +88,7 @@ public record StateKey(Kind kind, String name, String qualifier) {
         int second = text.indexOf('\0', first + 1);
         if (second < 0 || text.indexOf('\0', second + 1) >= 0) return Optional.empty();
 
-        for (Kind kind : Kind.values())
+        for (Kind kind : KINDS)
             if (kind.stored.length() == first && text.startsWith(kind.stored))
                 return Optional.of(new StateKey(kind, text.substring(first + 1, second), text.substring(second + 1)));
         return Optional.empty();
