@@ -103,7 +103,8 @@ final class WatchedConnections implements UrlConnectionFactory, AutoCloseable {
         private synchronized void closeIfStalled() {
             if (connection == null || isPaused || System.nanoTime() - progressNanos < patienceNanos) return;
             closers.execute(connection::disconnect);
-            connection = null;
+            // The watch goes on, because closing has no effect on a connection that is still being opened.
+            progressNanos = System.nanoTime();
         }
 
         private synchronized void moved(int count) {
