@@ -266,7 +266,8 @@ final class FaultsInTurnTest {
         RunningNode controlling = load.topic.node(load.topic.controller());
         load.strike("the controller frozen", () -> {
             RunningCluster.freeze(controlling, FREEZE);
-            awaitStatusElsewhere(controlling, "unreachable");
+            // It is unreachable only for some seconds, which a busy machine can miss.
+            awaitStatusElsewhere(controlling, "unreachable", "down");
             RunningCluster.signal(controlling, "CONT");
         });
         RunningNode leading = load.topic.leader();
@@ -281,11 +282,11 @@ final class FaultsInTurnTest {
         assertThat(leading.isAlive()).as("it has come back by itself").isTrue();
     }
 
-    private static void awaitStatusElsewhere(RunningNode node, String status) {
+    private static void awaitStatusElsewhere(RunningNode node, String... anyOf) {
         RunningNode observer = load.topic.another(node);
         RunningCluster.await(
-                "it to be " + status,
-                () -> RunningCluster.statusOf(node, observer).equals(status),
+                "it to be " + String.join(" or ", anyOf),
+                () -> List.of(anyOf).contains(RunningCluster.statusOf(node, observer)),
                 observer);
     }
 

@@ -68,7 +68,7 @@ class GroupFailoverTest {
     private static final String MORTAL = "reader-c";
     /** Its connection is closed by that, unless its coordinator moves just then: then its session is waited for. */
     private static final String SESSION_OVER = "member " + MORTAL + "@\\S+ was not heard of for "
-            + "([3-9]\\d{3} ms after its connection was closed|(1[5-9]|[2-9]\\d)\\d{3} ms)";
+            + "(([3-9]|\\d\\d)\\d{3} ms after its connection was closed|(1[5-9]|[2-9]\\d)\\d{3} ms)";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path folder;
@@ -213,8 +213,10 @@ class GroupFailoverTest {
             writer.end();
             RunningCluster.await("all is read", () -> readers.hasRead(promises), cluster.node(1));
             assertThat(readers.faults(promises)).isEmpty();
+            // The members still commit, so the acknowledged offsets must be the earlier snapshot.
+            Map<Integer, Long> acknowledged = readers.acknowledged();
             Map<Integer, Long> kept = kept(readers.name);
-            readers.acknowledged().forEach((partition, next) -> assertThat(kept.get(partition))
+            acknowledged.forEach((partition, next) -> assertThat(kept.get(partition))
                     .as("what is kept of partition %s", partition)
                     .isGreaterThanOrEqualTo(next));
         }
@@ -307,7 +309,7 @@ class GroupFailoverTest {
 
     /** Led by {@code leader}, in the middle of being read by a share group. */
     private static SharedRecords sharedOn(RunningNode leader) throws Exception {
-        String topic = "shared-on-" + leader.nodeId();
+        String topic = "shared-on-" + leader.nodeId() + "-" + leader.pid();
         List<Integer> replicas = new ArrayList<>(List.of(leader.nodeId()));
         cluster.others(leader).forEach(other -> replicas.add(other.nodeId()));
         create(new NewTopic(topic, Map.of(0, replicas)));

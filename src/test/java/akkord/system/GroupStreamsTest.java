@@ -184,10 +184,11 @@ class GroupStreamsTest {
             assigned(second);
             assertThat(records(second, 1)).containsExactly("b");
         }
-        produced("again", "c\n");
         try (AnswerStream<ConsumeRequest, ConsumeResponse> third =
                 client.consume(member("careful", "again").build())) {
             assigned(third);
+            // Only now has the second member surely left. It would have committed this record.
+            produced("again", "c\n");
             assertThat(records(third, 1)).containsExactly("c");
         }
     }

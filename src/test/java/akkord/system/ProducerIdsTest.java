@@ -37,10 +37,10 @@ class ProducerIdsTest {
         try (RunningNode node =
                 RunningNode.start(folder.resolve("node"), "-Dakkord.controller.producer-ids-per-block=" + BLOCK)) {
             for (int round = 0; round < ROUNDS; round++) {
+                if (round > 0) node.restart();
                 int before = given.size();
                 askAndKill(node, given);
                 assertThat(given.size() - before).isGreaterThanOrEqualTo(TAKEN_BEFORE_THE_KILL);
-                node.restart();
             }
         }
         assertThat(new HashSet<>(given)).hasSameSizeAs(given);

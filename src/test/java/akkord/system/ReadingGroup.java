@@ -44,6 +44,7 @@ final class ReadingGroup implements AutoCloseable {
         this.partitions = partitions;
         this.mortal = mortal;
         for (int partition = 0; partition < partitions; partition++) read.put(partition, new ConcurrentHashMap<>());
+        for (String member : others) owned.put(member, Set.of());
         process = started();
         listener = thread(this::listen, mortal);
         members = Arrays.stream(others)

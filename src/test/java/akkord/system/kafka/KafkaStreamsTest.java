@@ -2,12 +2,12 @@ package akkord.system.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.system.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -27,7 +27,7 @@ class KafkaStreamsTest {
 
     private static final int PARTITIONS = 4;
     private static final int HALF = 1_000;
-    private static final int SECONDS_MAX = 120;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @RegisterExtension
     static final SharedNode SHARED = new SharedNode(
@@ -50,7 +50,7 @@ class KafkaStreamsTest {
         try (StreamsInstance killed = start("a", topic, protocol);
                 StreamsInstance other = start("b", topic, protocol)) {
             await("both run", other, () -> killed.isRunning() && other.isRunning());
-            if (protocol.equals("streams")) toolsTellWhoRunsWhat(topic);
+            if (protocol.equals("streams")) toolsTellWhoRunsWhat(topic, other);
             produce(topic, 0, HALF);
             await("half is counted", other, () -> sum(topic + "-counts") == HALF);
             produce(topic, HALF, 2 * HALF);
@@ -78,24 +78,35 @@ class KafkaStreamsTest {
                 "heartbeat.interval.ms=500");
     }
 
-    private static void toolsTellWhoRunsWhat(String topic) {
+    /** An instance runs before it has its tasks, and a task has no owner while it moves there. */
+    private static void toolsTellWhoRunsWhat(String topic, StreamsInstance application) {
         KafkaTools kafka = new KafkaTools(SHARED.server());
         assertThat(kafka.tool("streams.StreamsGroupCommand", "--list")
                         .succeeded()
                         .lines())
                 .contains("totals-streams");
-        assertThat(kafka.tool("streams.StreamsGroupCommand", "--describe", "--group", "totals-streams")
-                        .succeeded()
-                        .lines())
-                .filteredOn(line -> line.matches("totals-streams +" + topic + " .*"))
-                .hasSize(PARTITIONS);
-        assertThat(SHARED.node()
-                        .run("group", "describe", "totals-streams")
-                        .succeeded()
-                        .out()
-                        .lines())
-                .filteredOn(line -> line.matches(topic + " .*") && !line.endsWith("nobody"))
-                .hasSize(PARTITIONS);
+        await(
+                "each partition has an owner",
+                application,
+                () -> SHARED.node()
+                                .run("group", "describe", "totals-streams")
+                                .succeeded()
+                                .out()
+                                .lines()
+                                .filter(line -> line.matches(topic + " .*") && !line.endsWith("nobody"))
+                                .count()
+                        == PARTITIONS);
+        await(
+                "Kafka's tool shows each partition",
+                application,
+                () -> kafka
+                                .tool("streams.StreamsGroupCommand", "--describe", "--group", "totals-streams")
+                                .succeeded()
+                                .lines()
+                                .stream()
+                                .filter(line -> line.matches("totals-streams +" + topic + " .*"))
+                                .count()
+                        == PARTITIONS);
     }
 
     private static void produce(String topic, int from, int to) {
@@ -125,9 +136,10 @@ class KafkaStreamsTest {
     }
 
     private static void await(String what, StreamsInstance application, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
-        while (!condition.getAsBoolean())
-            if (System.nanoTime() > deadline)
-                throw new AssertionError("not in " + SECONDS_MAX + " s: " + what + "\n" + application.log());
+        try {
+            Eventually.holds(what, PATIENCE, condition::getAsBoolean);
+        } catch (AssertionError timeout) {
+            throw new AssertionError(timeout.getMessage() + "\n" + application.log(), timeout);
+        }
     }
 }

@@ -34,6 +34,9 @@ final class GroupReading {
     private final Map<String, String> records = new ConcurrentHashMap<>();
     private final Map<TopicPartition, Integer> owners = new ConcurrentHashMap<>();
     private final Set<Integer> owning = ConcurrentHashMap.newKeySet();
+    /** The next offset of each partition whose last records are read and not yet committed. */
+    private final Map<TopicPartition, Long> uncommitted = new ConcurrentHashMap<>();
+
     private final AtomicInteger repeated = new AtomicInteger();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
@@ -48,7 +51,7 @@ final class GroupReading {
     }
 
     /**
-     * Reads until {@code count} records have come, with its members, the last of which comes when half is read
+     * Reads until {@code count} records have come and are committed, with its members, the last of which comes when half is read
      * and leaves when three quarters are.
      *
      * @return each record after its partition and its offset, then how many members have owned partitions and how many
@@ -77,7 +80,7 @@ final class GroupReading {
     }
 
     private boolean isOver() {
-        return (records.size() >= count && owning.size() >= members) || failure.get() != null;
+        return (records.size() >= count && uncommitted.isEmpty() && owning.size() >= members) || failure.get() != null;
     }
 
     private boolean isHalf() {
@@ -118,6 +121,7 @@ final class GroupReading {
                 throw new IllegalStateException(partition + " is read by " + number + " and owned by " + owner);
             String place = String.format("%03d\t%06d", record.partition(), record.offset());
             String line = record.partition() + "\t" + record.offset() + "\t" + record.key() + "\t" + record.value();
+            uncommitted.merge(partition, record.offset() + 1, Math::max);
             if (records.put(place, line) != null) repeated.incrementAndGet();
             read.put(partition, new OffsetAndMetadata(record.offset() + 1, "read by " + number));
         }
@@ -125,6 +129,7 @@ final class GroupReading {
         if (read.isEmpty()) return;
         try {
             consumer.commitSync(read);
+            read.forEach((partition, next) -> uncommitted.remove(partition, next.offset()));
             read.clear();
         } catch (RuntimeException e) {
             // a cooperative member reads on while the group rebalances, and commits when that is over

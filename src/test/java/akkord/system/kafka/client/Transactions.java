@@ -127,6 +127,8 @@ final class Transactions implements AutoCloseable {
         Properties settings = new Properties();
         settings.put("bootstrap.servers", bootstrap);
         settings.put("isolation.level", isolation);
+        // closing a consumer waits for its last fetch
+        settings.put("fetch.max.wait.ms", "20");
         settings.put("enable.auto.commit", "false");
         settings.put("auto.offset.reset", "earliest");
         return settings;

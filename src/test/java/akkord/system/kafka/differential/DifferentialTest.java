@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class DifferentialTest {
 
     /** Apache Kafka makes changes known a moment after it has acknowledged them: readers ask again until then. */
-    private static final long SETTLING_SECONDS_MAX = 10;
+    private static final long SETTLING_SECONDS_MAX = 40;
 
     private static final List<String> SETTINGS = List.of(
             "auto.create.topics.enable=false",
