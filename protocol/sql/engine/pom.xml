@@ -9,7 +9,6 @@
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-api</artifactId></dependency>
     <dependency><groupId>akkord</groupId><artifactId>akkord-protocol-schemas</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <!-- provided: these are on the class path of the engine's process, and not on the node's -->
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><scope>provided</scope></dependency>

@@ -81,39 +81,9 @@ class LikePostgresTest {
             differences.remove("json_strip_nulls($1)");
             assertThat(differences).as("-Dseed=" + seed).isEmpty();
             assertThat(calls.answered()).isGreaterThan(130);
-            assertThat(exactQueries())
+            assertThat(ExactQueries.all(random))
                     .allSatisfy(query -> assertThat(Rows.of(akkord, query)).isEqualTo(Rows.of(oracle, query)));
         }
-    }
-
-    /** Queries with patterns, jsonb and numeric quotients, which must not be refused or differ in any character. */
-    private static List<String> exactQueries() {
-        List<String> queries = new ArrayList<>();
-        String texts = "(VALUES (''), ('abc ab'), ('Aab\nb'), ('a\b\\\13|]'), ('<a>😀<b>'), (NULL)) t(s)";
-        String calls = "SELECT s ~ #, s !~* #, regexp_replace(s, #, '-'), regexp_replace(s, #, '-', 'gi'),"
-                + " regexp_replace(s, #, '[\\&\\1\\\\\\0]', 'g'), to_json(regexp_split_to_array(s, #))::jsonb FROM "
-                + texts;
-        for (String pattern :
-                " a|ab a?(ab)? b* (b). [\\b] \\\\b \\y ^ ^a|b$ b\\Z \\s+ [^]|\\s] <.*?> a{0,2} \\x061".split(" ", -1)) {
-            queries.add(calls.replace("#", "'" + pattern + "'") + " ORDER BY s");
-            queries.add(calls.replace("#", "p") + ", (VALUES ('" + pattern + "'), (NULL)) u(p) ORDER BY s, p");
-        }
-        String documents = """
-                WITH t(j) AS (VALUES ('null'), ('[]'), ('[[]]'), ('[null]'), ('[ 1,2]'), ('[3]'), ('{}'), ('true'), ('false'), ('0'), ('-0.0'),
-                ('9'), ('10.0'), ('1e1'), ('-1'), ('-1.5'), ('-10'), ('1e-3'), ('""'), ('"a"'), ('"\\u0061\\u001f\\né"'), (NULL),
-                ('{"aa":1,"b":[1.50,{"y":1,"x":2}]}'), ('{"b":0,"b":1}'), ('{"b":1.0}'), ('{"aa":1}'))
-                """;
-        queries.addAll(
-                List.of(
-                        "SELECT regexp_split_to_table('1ab2a3', 'a|ab'), 'a' SIMILAR TO 'a\\y', 'a' ~ ANY (ARRAY['a\\y'])",
-                        documents
-                                + "SELECT j::jsonb AS v, j::jsonb::text AS s, j::jsonb->>'b', j::jsonb IN ('[1,2]', '10'),"
-                                + " j::jsonb BETWEEN '0' AND '10', jsonb_build_object('zz', 1, 'a', j) FROM t ORDER BY j::jsonb, j",
-                        documents
-                                + "SELECT a.j::jsonb = b.j::jsonb, a.j::jsonb < b.j::jsonb FROM t a, t b ORDER BY a.j, b.j",
-                        "SELECT floor(0.3 / 0.1), div(0.3, 0.1), 0.3 / 3 * 3 = 0.3, (5.0 / 2)::int, round(2.01 / 2, 2), 7 / 2",
-                        "SELECT round(avg(x), 2), avg(x) * 3 = 3.015, avg(x) FILTER (WHERE x > 2) FROM (VALUES (1.00), (1.01)) v(x)"));
-        return queries;
     }
 
     private void writeTrades(SqlNode node, Connection oracle) throws Exception {

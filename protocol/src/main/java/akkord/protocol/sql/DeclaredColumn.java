@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /** A column of CREATE TABLE. Its name is that of a field of the records; {@code scale} counts only for {@code numeric}. */
-public record DeclaredColumn(String name, SqlType type, int scale) {
+public record DeclaredColumn(String name, SqlType type, int scale, boolean isJsonb) {
     /** The scale of a {@code numeric} that names none. */
     public static final int USUAL_SCALE = 12;
 
@@ -36,8 +36,9 @@ public record DeclaredColumn(String name, SqlType type, int scale) {
             // Fields are matched by their spelling, so an unquoted name keeps its case.
             String name = in.peek(0).text();
             in.name();
+            boolean isJsonb = in.peek(0).is("jsonb");
             SqlType type = type(in);
-            if (columns.put(name, new DeclaredColumn(name, type, scale(in))) != null)
+            if (columns.put(name, new DeclaredColumn(name, type, scale(in), isJsonb)) != null)
                 throw new SqlFailure(SqlState.AMBIGUOUS_COLUMN, "column \"" + name + "\" is declared twice");
         }
         return List.copyOf(columns.values());

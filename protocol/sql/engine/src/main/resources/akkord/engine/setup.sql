@@ -28,7 +28,9 @@ CREATE MACRO pg_count_rounded(value, counter) AS coalesce(akkord_rounded(
     THEN CAST(value AS VARCHAR) END, counter), CAST(value AS VARCHAR));
 CREATE MACRO pg_count_long_numbers(value, counter) AS CASE WHEN akkord_long_number(
     CASE WHEN typeof(value) = 'VARCHAR' OR typeof(value) LIKE '%JSON%' THEN CAST(value AS VARCHAR) END, counter) IS NULL THEN value END;
-CREATE MACRO pg_json_step(step) AS CASE WHEN typeof(step) LIKE '%INT%' THEN '#' ELSE '.' END || CAST(step AS VARCHAR);
+-- A number in the path of #> is an index or a name. Its type tells it from the index of an arrow.
+CREATE MACRO pg_path_step(step) AS CAST(step AS HUGEINT);
+CREATE MACRO pg_json_step(step) AS CASE WHEN typeof(step) = 'HUGEINT' THEN '?' WHEN typeof(step) LIKE '%INT%' THEN '#' ELSE '.' END || CAST(step AS VARCHAR);
 CREATE MACRO pg_json_member(document, step) AS CAST(akkord_json_member(CAST(CAST(document AS JSON) AS VARCHAR), pg_json_step(step)) AS JSON);
 CREATE MACRO pg_json_member_text(document, step) AS akkord_json_text(CAST(CAST(document AS JSON) AS VARCHAR), pg_json_step(step));
 CREATE MACRO pg_json_elements(document) AS from_json(akkord_json_elements(CAST(CAST(document AS JSON) AS VARCHAR), ''), '["VARCHAR"]');
@@ -42,14 +44,48 @@ CREATE MACRO pg_json_each(document) AS TABLE SELECT * REPLACE (
     coalesce(pg_json_member(document, key), pg_json_member(document, TRY_CAST(key AS BIGINT)), value) AS value) FROM json_each(document);
 CREATE MACRO div(dividend, divisor) AS CAST(trunc(dividend / divisor) AS BIGINT);
 
--- JsonbDialect and RegexDialect call these.
-CREATE MACRO pg_jsonb(value) AS CAST(akkord_jsonb(CAST(value AS VARCHAR), 'TEXT') AS JSON);
-CREATE MACRO pg_jsonb_sort_key(value) AS akkord_jsonb(CAST(CAST(value AS JSON) AS VARCHAR), 'SORT_KEY');
-CREATE MACRO pg_pattern(pattern) AS akkord_pattern(pattern, '');
+-- JsonbDialect, JsonbValues and JsonbClauses call these.
+CREATE MACRO pg_jsonb_form(value, form) AS akkord_jsonb(CAST(CAST(value AS JSON) AS VARCHAR), form);
+CREATE MACRO pg_jsonb(value) AS CAST(pg_jsonb_form(value, 'TEXT') AS JSON);
+CREATE MACRO jsonb_trim_scale(value) AS CAST(pg_jsonb_form(value, 'TRIMMED') AS JSON);
+CREATE MACRO pg_jsonb_array(list) AS list_transform(list, lambda element: pg_jsonb(element));
+CREATE MACRO pg_jsonb_sort_key(value) AS pg_jsonb_form(value, 'SORT_KEY');
+CREATE MACRO pg_jsonb_sort_keys(list) AS list_transform(list, lambda element: pg_jsonb_sort_key(element));
+CREATE MACRO pg_jsonb_key(value, place) AS CAST(akkord_jsonb_key(pg_jsonb_form(value, 'TEXT'), place) AS JSON);
+CREATE MACRO pg_jsonb_concatenate(a, b) AS CAST(akkord_jsonb_concatenate(pg_jsonb_form(a, 'TEXT'), pg_jsonb_form(b, 'TEXT')) AS JSON);
+CREATE MACRO pg_json_unquoted(value) AS akkord_json_text(CAST(value AS VARCHAR), '');
+-- For an index, PostgreSQL treats a scalar as an array with one element.
+CREATE MACRO pg_jsonb_indexed(value) AS regexp_replace(CAST(value AS VARCHAR), '^[^[{].*', '[\0]');
+CREATE MACRO pg_jsonb_nullif(pair) AS CASE WHEN pg_jsonb_sort_key(pair[1]) = pg_jsonb_sort_key(pair[2]) THEN NULL ELSE pair[1] END;
+CREATE MACRO pg_jsonb_greatest(list) AS list[list_position(pg_jsonb_sort_keys(list), list_max(pg_jsonb_sort_keys(list)))];
+CREATE MACRO pg_jsonb_least(list) AS list[list_position(pg_jsonb_sort_keys(list), list_min(pg_jsonb_sort_keys(list)))];
+-- The lambda names the value, so that a nested call does not multiply its expression.
+CREATE MACRO pg_to_json(value, counter) AS CAST(list_transform([value], lambda v: CASE
+    WHEN typeof(v) = 'JSON' THEN CAST(v AS VARCHAR)
+    WHEN typeof(v) LIKE 'DECIMAL(%,12)' THEN pg_json_number_text(v)
+    WHEN typeof(v) LIKE 'DECIMAL(%)' THEN akkord_plain_number(CAST(v AS VARCHAR), '')
+    WHEN typeof(v) IN ('DOUBLE', 'FLOAT') THEN regexp_replace(pg_text(v), '.*[yN]$', '"\0"')
+    WHEN typeof(v) = 'INTERVAL' THEN '"' || pg_text(v) || '"'
+    WHEN typeof(v) LIKE 'TIMESTAMP%' THEN
+        regexp_replace(regexp_replace(CAST(to_json(v) AS VARCHAR), ' (\d)', 'T\1', 'g'), '([-+]\d\d)"', '\1:00"', 'g')
+    WHEN typeof(v) = 'VARCHAR' THEN CAST(to_json(v) AS VARCHAR)
+    ELSE CAST(to_json(pg_count_long_numbers(v, counter)) AS VARCHAR) END)[1] AS JSON);
+CREATE MACRO pg_json_build(list, kind) AS CAST(akkord_json_build(
+    CAST(to_json(list_transform(list, lambda part: CAST(part AS VARCHAR) || '')) AS VARCHAR), kind) AS JSON);
+CREATE MACRO pg_json_build_object(list) AS pg_json_build(list, 'object');
+CREATE MACRO pg_json_build_array(list) AS pg_json_build(list, 'array');
+
+-- RegexDialect calls these.
+CREATE MACRO pg_regexp_test(text, pattern, flags) AS regexp_matches(text, akkord_pattern(pattern, flags));
+CREATE MACRO pg_regexp_call(pattern, flags) AS CAST(json_array(CAST(pattern AS VARCHAR), CAST(flags AS VARCHAR)) AS VARCHAR);
+CREATE MACRO pg_regexp_groups(text, pattern, flags) AS
+    CAST(from_json(akkord_matches(text, pg_regexp_call(pattern, flags)), '[["VARCHAR"]]') AS VARCHAR[][]);
+CREATE MACRO pg_regexp_match(text, pattern, flags) AS CAST(pg_regexp_groups(text, pattern, flags)[1] AS VARCHAR[]);
+CREATE MACRO pg_regexp_matches(text, pattern, flags) AS unnest(pg_regexp_groups(text, pattern, flags));
 CREATE MACRO pg_regexp_replace(text, pattern, other, flags) AS
-    akkord_replace(text, CAST(json_array(CAST(pattern AS VARCHAR), flags, CAST(other AS VARCHAR)) AS VARCHAR));
+    akkord_replace(text, CAST(json_array(CAST(pattern AS VARCHAR), CAST(flags AS VARCHAR), CAST(other AS VARCHAR)) AS VARCHAR));
 CREATE MACRO pg_regexp_split_to_array(text, pattern, flags) AS
-    CAST(from_json(akkord_split(text, CAST(json_array(CAST(pattern AS VARCHAR), flags) AS VARCHAR)), '["VARCHAR"]') AS VARCHAR[]);
+    CAST(from_json(akkord_split(text, pg_regexp_call(pattern, flags || 'g')), '["VARCHAR"]') AS VARCHAR[]);
 CREATE MACRO pg_regexp_split_to_table(text, pattern, flags) AS unnest(pg_regexp_split_to_array(text, pattern, flags));
 
 -- JsonArithmetic calls these.
@@ -68,6 +104,7 @@ CREATE MACRO pg_decimal_rest(number) AS TRY_CAST(regexp_replace(CAST(CAST(number
 CREATE MACRO pg_decimal_total(addends, rests, counter) AS CAST(akkord_decimal(concat(addends, ' total ', rests), counter) AS DOUBLE);
 CREATE MACRO pg_decimal_mean(total, addends, counter) AS pg_decimal_operation(total, addends, 'mean', counter);
 CREATE MACRO pg_decimal_widened(number, other) AS number + cast_to_type(0, other);
+CREATE MACRO pg_round_float(number) AS CASE WHEN abs(number - trunc(number)) = 0.5 THEN 2 * round(number / 2) ELSE round(number) END;
 CREATE MACRO pg_decimal_whole(number) AS round(number);
 CREATE MACRO pg_decimal_digits(number) AS akkord_plain_number(CAST(number AS VARCHAR), '');
 CREATE MACRO pg_decimal_double(number) AS CAST(CAST(number AS VARCHAR) AS DOUBLE);
@@ -79,7 +116,7 @@ CREATE MACRO postgres_substring_3(text, start, count) AS pg_substring(text, star
 CREATE MACRO postgres_substr_3(text, start, count) AS pg_substring(text, start, count);
 CREATE MACRO postgres_substr_2(text, start) AS substring(text, CASE WHEN start < 1 THEN 1 ELSE start END);
 CREATE MACRO postgres_substring_2(text, start) AS CASE WHEN typeof(start) = 'VARCHAR'
-    THEN error('substring with a pattern is not supported: use regexp_extract') ELSE postgres_substr_2(text, TRY_CAST(start AS BIGINT)) END;
+    THEN error('substring with a pattern is not supported: use regexp_match') ELSE postgres_substr_2(text, TRY_CAST(start AS BIGINT)) END;
 CREATE MACRO postgres_overlay_4(text, other, start, count) AS
     pg_substring(text, 1, start - 1) || other || postgres_substr_2(text, start + count);
 CREATE MACRO postgres_overlay_3(text, other, start) AS postgres_overlay_4(text, other, start, length(other));
@@ -87,10 +124,6 @@ CREATE MACRO postgres_split_part_3(text, delimiter, part) AS CASE WHEN part = 0 
     WHEN delimiter = '' THEN left(text, CASE WHEN abs(part) = 1 THEN length(text) WHEN part <> 0 THEN 0 END) ELSE split_part(text, delimiter, part) END;
 CREATE MACRO postgres_string_to_array_2(text, delimiter) AS CASE WHEN text = '' THEN []
     WHEN delimiter = '' AND text IS NOT NULL THEN [text] ELSE string_split(text, coalesce(delimiter, '')) END;
-CREATE MACRO postgres_regexp_matches_2(text, pattern) AS regexp_matches(text, pattern, 's');
-CREATE MACRO postgres_regexp_matches_3(text, pattern, flags) AS regexp_matches(text, pattern, 's' || flags);
-CREATE MACRO postgres_regexp_split_to_array_2(text, pattern) AS CASE WHEN pattern IS NOT NULL THEN regexp_split_to_array(text, pattern) END;
-CREATE MACRO postgres_regexp_replace_3(text, pattern, other) AS regexp_replace(text, pattern, replace(other, '\&', '\0'), 's');
 CREATE MACRO postgres_to_hex_1(number) AS lower(CASE WHEN typeof(number) = 'INTEGER' THEN right(to_hex(number), 8) ELSE to_hex(number) END);
 CREATE MACRO postgres_array_length_2(list, dimension) AS CASE WHEN dimension = 1 THEN CAST(nullif(len(list), 0) AS INTEGER) END;
 CREATE MACRO postgres_json_array_length_1(list) AS CAST(len(pg_json_elements(list)) AS INTEGER);
@@ -108,6 +141,9 @@ CREATE MACRO pg_concatenate(a, b) AS
     CASE WHEN typeof(a || b) LIKE '%]' THEN coalesce(a || b, cast_to_type(a, a || b), cast_to_type(b, a || b)) ELSE a || b END;
 CREATE MACRO pg_shift_right(value, bits) AS value >> (bits & CASE typeof(value) WHEN 'INTEGER' THEN 31 WHEN 'BIGINT' THEN 63 ELSE -1 END);
 CREATE MACRO pg_output(value) AS CASE WHEN typeof(value) = 'BOOLEAN' THEN left(CAST(value AS VARCHAR), 1) ELSE pg_text(value) END;
+CREATE MACRO pg_unpadded(text) AS rtrim(text, ' ');
+CREATE MACRO pg_padded(text, length) AS rpad(text, length, ' ');
+CREATE MACRO pg_slice_bound(index) AS CASE WHEN index < 0 THEN 0 ELSE index END;
 CREATE MACRO pg_subscript(index) AS CASE WHEN typeof(index) LIKE '%INT%' AND CAST(index AS VARCHAR) LIKE '-%' THEN NULL ELSE index END;
 -- The inner cast fails for a text with a fraction, which DuckDB would round. Unlike error(), it is allowed inside try().
 CREATE MACRO pg_whole(value) AS CASE WHEN CAST(CASE WHEN typeof(value) = 'VARCHAR' AND regexp_matches(CAST(value AS VARCHAR), '\.\d*[1-9]')

@@ -57,7 +57,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
                 TableJobs.run(duck, link, setup, statement.getTable());
                 return 0;
             }
-            Planner planner = new Planner(duck, topics, statement, setup.getVersion());
+            Planner planner = new Planner(duck, topics, statement, setup);
             try {
                 if (!statement.hasLive()) return query(duck, planner);
                 new LiveQuery(duck, link, planner, statement, setup.getRowBytesMax()).run();

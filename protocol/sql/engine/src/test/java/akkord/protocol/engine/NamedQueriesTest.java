@@ -334,7 +334,8 @@ class NamedQueriesTest {
                 "x::json->>'a'",
                 "strptime(x, '%d')",
                 "('{\"a\":' || x || '}')::json",
-                "regexp_matches('a', x)",
+                "'a' ~ x",
+                "regexp_matches('1', x)",
                 "regexp_replace('a', x, '')",
                 "1.0 / (2 - length(x))",
                 "json_array_length(if(x = '1', '[]', '{}'))",
@@ -414,6 +415,61 @@ class NamedQueriesTest {
 
         assertThat(node.read("out")).containsExactly("{'half':3}", "b={'half':3.5}", "b=");
         assertThat(node.log("out")).extracting(FetchedRecord::getTimestampMs).containsExactly(0L, 4000L, 5000L);
+    }
+
+    @Test
+    void aQueryKeepsItsDialectOnEveryNode() {
+        node.write("t", "{'s':'a b','d':[1,2]}");
+        String select = "SELECT regexp_matches(s, 'a\\b') AS m, d::jsonb::text AS d FROM t";
+        NamedQuery old = new NamedQuery(node, select);
+        old.statement.getTargetBuilder().setKeepsOldResults(true);
+        NamedQuery legacy = new NamedQuery(node, select);
+        legacy.statement.getTargetBuilder().setHasLegacyDialect(true);
+
+        old.run();
+        legacy.run();
+        node.hasLegacyDialect = true;
+        new NamedQuery(node, select.replace("\\b", "\\y")).run();
+
+        assertThat(node.read("out"))
+                .containsExactly("{'m':true,'d':'[1,2]'}", "{'m':true,'d':'[1,2]'}", "{'m':['a'],'d':'[1, 2]'}");
+    }
+
+    @Test
+    void equalJsonbKeysShareATotalAfterARestart() {
+        node.write("t", "{'d':{'b':1.0,'a':2}}");
+        NamedQuery query = new NamedQuery(node, "SELECT d::jsonb, count(*) AS n FROM t GROUP BY 1");
+        query.run();
+
+        node.write("t", "{'d':{'a':2,'b':1}}");
+        query.run();
+
+        assertThat(node.rows("SELECT n FROM out")).containsExactly("2");
+    }
+
+    @Test
+    void lateRecordsStayOutOfSessionsAfterRestartsHoweverScatteredTheyAre() {
+        NamedQuery query = new NamedQuery(
+                node,
+                "SELECT _key AS k, count(*) AS n FROM session(t, to_timestamp(s), interval '100 seconds', _key) GROUP BY _key, window_end");
+        node.write("t", "open={'s':1000}", "open={'s':1090}", "written={'s':1040}", "open={'s':1150}");
+        query.run();
+        // The late records are less than a gap from a session of their key.
+        for (int i = 0; i < 120; i++)
+            node.write("t", "open={'s':" + (990 - i) + "}", "open={'s':1001}", "written={'s':1060}", "open={'s':1002}");
+        // Each run ends with a newer time, since the query waits for input only after it has checked its sessions.
+        node.write("t", "written={'s':1145}", "open={'s':1151}");
+        query.run();
+        assertThat(query.statement.getCheckpoint().getLateSpansCount()).isLessThan(50);
+        for (int i = 0; i < 210; i++) node.write("t", "open={'s':1003}", "other={'s':" + i + "}");
+        node.write("t", "open={'s':1152}");
+        query.run();
+
+        node.write("t", "written={'s':1139}", "open={'s':1153}");
+        query.run(writing("t", "end={'s':2000}"));
+
+        assertThat(node.rows("SELECT k, n FROM out")).containsExactlyInAnyOrder("written|1", "written|1", "open|456");
+        assertThat(query.statement.getCheckpoint().getLate()).isEqualTo(451);
     }
 
     @Test

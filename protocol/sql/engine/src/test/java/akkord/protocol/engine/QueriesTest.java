@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries of records at rest. */
@@ -39,15 +40,15 @@ class QueriesTest {
             strings = {
                 "d->>'$.*' FROM t",
                 "json_value(_value, '$.d.a') FROM t",
-                "json_build_object('x', d, 'n', n) FROM t",
+                "json_object('x', d, 'n', n) FROM t",
                 "to_json(t) FROM t",
                 "json_extract(d, ['$.a', '$.b']) FROM t",
                 "from_json(d, '{\"a\":\"DOUBLE\"}'::json) FROM t",
                 "json_extract(d, '$.*'::text) FROM t GROUP BY 1",
-                "json_build_object('x', unnest([d])) FROM t",
+                "json_build_object('x', unnest([[d]])) FROM t",
                 "value FROM t, json_tree(d)",
                 "json_group_array(d) FROM t",
-                "json_build_array(max(d), sum(n)) FROM t GROUP BY n"
+                "json_build_array(array_agg(d), sum(n)) FROM t GROUP BY n"
             })
     void aJsonFunctionGetsANoticeOnlyForANumberThatItMayRound(String select) {
         node.write("t", "{'n':0.5,'d':{'a':0.30000000000000004}}");
@@ -62,9 +63,6 @@ class QueriesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "DISTINCT items::jsonb FROM orders",
-                "j = '[]' FROM (SELECT items::jsonb AS j FROM orders)",
-                "ARRAY['1']::jsonb[]",
                 "1.0 / 3",
                 "1.0 / 2 / 3",
                 "1.123456789012345678 / n FROM orders",
@@ -72,14 +70,9 @@ class QueriesTest {
                 "avg(x) FROM generate_series(1, 3) x",
                 "x / 0.1 FROM generate_series(1, 3) x",
                 "sum(n::bigint) / 3 FROM orders",
-                "regexp_matches('a', 'a')",
-                "regexp_replace('a', '^a', '', 'n')",
-                "'a b' ~ 'a\\b'",
-                "regexp_replace('abc', '(a|ab)(b?c)', '\\1')",
-                "regexp_replace('a12', '.*?[0-9]+', '')",
                 "coalesce(length(typname)::numeric(38, 1), 0.125::numeric(38, 3)) FROM pg_type"
             })
-    void aResultThatMayDifferFromPostgresGetsANotice(String select) {
+    void aResultThatMayLoseDigitsGetsANotice(String select) {
         node.rows("SELECT " + select);
 
         assertThat(node.notices).hasSize(1);
@@ -90,7 +83,7 @@ class QueriesTest {
         node.write("t", "{'s':'abc','p':0.3,'n':1,'d':{'b':1.0,'a':10}}");
 
         assertThat(node.rows(
-                        "SELECT regexp_replace(s, 'a|ab', ''), s ~ (s || '\\b'), floor(p::numeric / 0.1), div(p, 0.1),"
+                        "SELECT regexp_replace(s, 'a|ab', ''), s ~ (s || '\\y'), floor(p::numeric / 0.1), div(p, 0.1),"
                                 + " d::jsonb, d::jsonb = '{\"a\":10,\"b\":1}', d::jsonb->'a' > '9' FROM t"))
                 .containsExactly("c|t|3|3|{\"a\": 10, \"b\": 1.0}|t|t");
         assertThat(node.notices).isEmpty();
@@ -102,14 +95,46 @@ class QueriesTest {
     }
 
     @Test
-    void aDeclaredJsonbColumnThatIsComparedAsTextGetsANotice() {
-        node.topic("orders").setDeclaredColumns("items jsonb");
+    void aDeclaredJsonbColumnIsComparedByItsValue() {
+        node.write("t", "{'d':{'b':1,'a':10}}", "{'d':{'a':10,'b':1}}", "{'d':{'a':9,'b':1.0}}");
+        node.topic("t").setDeclaredColumns("d jsonb");
 
-        assertThat(node.rows("SELECT items FROM orders WHERE items::jsonb = '[ ]'"))
-                .containsExactly("[]");
+        assertThat(node.rows("SELECT d, count(*) FROM t WHERE d->'b' = '1' GROUP BY d ORDER BY d"))
+                .containsExactly("{\"a\": 9, \"b\": 1.0}|1", "{\"a\": 10, \"b\": 1}|2");
+        assertThat(node.rows("SELECT * FROM t WHERE d IN (SELECT d FROM t) ORDER BY 1")
+                        .get(0))
+                .startsWith("{\"a\": 9");
+        assertThat(node.rows("SELECT DISTINCT jsonb_trim_scale(d->'b') FROM t")).containsExactly("1");
         assertThat(node.notices).isEmpty();
-        assertThat(node.rows("SELECT items FROM orders WHERE items = '[]'")).containsExactly("[]");
-        assertThat(node.notices).singleElement().asString().contains("jsonb");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            s ~ 'a\\b' FROM t; write \\y; t
+            s ~ (s || '\\b') FROM t; write \\y; t
+            s SIMILAR TO 'a\\b' FROM t; write \\y; t
+            regexp_replace(s, s || '\\B', '') FROM t; write \\y; a
+            count(*) FROM t GROUP BY d::jsonb; write jsonb_trim_scale; 1
+            count(*) FROM (SELECT d::jsonb FROM t UNION SELECT '[2]'); write jsonb_trim_scale; 3
+            count(*) FROM (SELECT d::jsonb FROM t) a JOIN (SELECT '[1]'::jsonb AS d) b USING (d); write jsonb_trim_scale; 1
+            "S" FROM t; column "S" does not exist; a
+            """)
+    void anotherMeaningThanInPostgresIsRefusedExceptInTheLegacyDialect(String select, String advice, String legacy) {
+        node.write("t", "{'s':'a','d':[1]}", "{'s':'a','d':[1.0]}");
+
+        assertThatThrownBy(() -> node.rows("SELECT " + select))
+                .hasMessageContaining(advice)
+                .hasMessageNotContaining("akkord.");
+        node.hasLegacyDialect = true;
+        assertThat(node.rows("SELECT " + select)).containsOnly(legacy);
+    }
+
+    @Test
+    void aPatternOrATestThatPostgresLacksKeepsItsMeaning() {
+        assertThat(
+                        node.rows(
+                                "SELECT _key ~ '\\pL', NOT regexp_matches(_key, 'a'), n AS \"N\" FROM orders WHERE regexp_matches(_key, 'b') ORDER BY \"N\""))
+                .containsExactly("t|t|8");
     }
 
     @Test
@@ -117,7 +142,7 @@ class QueriesTest {
         SqlRequest.Builder request = SqlRequest.newBuilder()
                 .setDescribeOnly(true)
                 .setStatement(
-                        "SELECT _key ~ $1, regexp_replace(_key, $2, $3), regexp_split_to_array($4, $5), items::jsonb = $6, $7::jsonb->>'a', $8::numeric / 2 FROM orders");
+                        "SELECT _key ~ $1, regexp_replace(_key, $2, $3), regexp_split_to_array($4, $5), items::jsonb = $6, $7::jsonb->>'a', $8::numeric / 2, json_build_object('a', $9), items::jsonb || $10, (n, _key) > ($11, $12) FROM orders");
         List<String> types = new ArrayList<>();
 
         node.run(RunStatement.newBuilder().setRequest(request), output -> {
@@ -125,7 +150,7 @@ class QueriesTest {
             return true;
         });
 
-        assertThat(types).containsExactly("bool", "text", "text[]", "bool", "text", "float8");
+        assertThat(types).containsExactly("bool", "text", "text[]", "bool", "text", "float8", "json", "json", "bool");
     }
 
     @Test
@@ -250,7 +275,7 @@ class QueriesTest {
                         "SELECT b FROM t WHERE b IN (SELECT a FROM t)",
                         "SELECT a FROM t FULL JOIN (SELECT b AS a FROM t) u USING (a)",
                         "SELECT a = ANY(ARRAY[b]) FROM t",
-                        "SELECT (a, 1) = (b, 1) FROM t",
+                        "SELECT (a, 1) IS DISTINCT FROM (b, 1) FROM t",
                         "SELECT a = '1.005' FROM t",
                         "SELECT coalesce(1.005, n::numeric(38, 1)) FROM orders"))
                 .allSatisfy(query -> {

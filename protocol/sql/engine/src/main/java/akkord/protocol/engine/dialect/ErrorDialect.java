@@ -26,6 +26,9 @@ public final class ErrorDialect {
             "(?:Referenced column|does not have a column named|Column) \"([^\"]*)\"(?= not found|\\s|$)");
     private static final Pattern MISSING_OBJECT =
             Pattern.compile("(Function|Type) with name \"?([^\" ]*)\"? (?:does not exist|is not in the catalog)");
+    /** The driver puts the class of an exception from one of our functions before its message. */
+    private static final Pattern REFUSAL = Pattern.compile("^[^\"']*akkord\\.protocol\\.[\\w.$]+: (.{1,500})");
+
     private static final Pattern SUGGESTION = Pattern.compile("Did you mean \"([^\"]*)\"");
 
     /** The first whose pattern occurs in the error's type and message decides. */
@@ -79,7 +82,8 @@ public final class ErrorDialect {
             List<String> names = new java.util.ArrayList<>(columns);
             for (String candidate : failed.detail("candidates").split(",", -1))
                 names.add(candidate.substring(candidate.lastIndexOf('.') + 1).replace("\"", ""));
-            names.removeIf(column.get()::equalsIgnoreCase);
+            names.removeIf(name ->
+                    name.equals(column.get()) || (name.equalsIgnoreCase(column.get()) && !columns.contains(name)));
             return new SqlFailure(SqlState.UNDEFINED_COLUMN, "column \"" + column.get() + "\" does not exist")
                     .withHint(NearestName.to(column.get(), names)
                             .map(name -> "Perhaps you meant the column \"" + name + "\".")
@@ -96,6 +100,8 @@ public final class ErrorDialect {
                     .withHint(suggestion.find() ? "Perhaps you meant \"" + suggestion.group(1) + "\"." : "")
                     .at(positionOf(object.group(2)));
         }
+        Matcher refusal = REFUSAL.matcher(text);
+        if (refusal.find()) return new SqlFailure(SqlState.DATA_EXCEPTION, refusal.group(1));
         String searched = (failed.detail("exception_type") + ": " + text).toLowerCase(Locale.ROOT);
         SqlState state = RULES.stream()
                 .filter(rule ->

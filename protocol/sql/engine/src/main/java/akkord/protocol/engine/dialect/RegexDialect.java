@@ -1,24 +1,51 @@
 package akkord.protocol.engine.dialect;
 
 import akkord.protocol.engine.duckdb.DuckSession;
-import akkord.protocol.engine.duckdb.Regex;
 import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.regex.Regex;
 import akkord.protocol.sql.Lexer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
-/** Gives the regular expressions of PostgreSQL's operators and functions their meaning there. Functions that only DuckDB has keep RE2's. */
-record RegexDialect(DuckSession duck, Consumer<String> notices) {
+/**
+ * Gives the regular expressions of PostgreSQL's operators and functions their meaning there. Functions and constant patterns that only DuckDB
+ * has keep RE2's.
+ */
+record RegexDialect(DuckSession duck) {
+    /** Stands in for a call of {@code regexp_matches}, since DuckDB's parser gives that name to the operator {@code ~} too. */
+    static final String MATCHES = "pg_regexp_matches";
+
+    private static final String TEST = "regexp_matches";
+    private static final Pattern FUNCTIONS =
+            Pattern.compile(MATCHES + "|regexp_(match|matches|replace|split_to_(array|table))");
+    private static final Pattern TAKES_BOOLEAN =
+            Pattern.compile("CASE_EXPR|CONJUNCTION_.*|OPERATOR_(NOT|COALESCE)|bool_.*|count_?if|if");
 
     void translate(ObjectNode query) {
+        keepTests(query, false);
         Trees.all(
                         query,
-                        node -> Trees.functionName(node).matches("regexp_(matches|replace|split_to_(array|table))")
+                        node -> FUNCTIONS.matcher(Trees.functionName(node)).matches()
                                 && node.path("children").size() > 1)
                 .forEach(this::translateCall);
+    }
+
+    /** Where PostgreSQL does not allow the rows of {@code regexp_matches}, as in a condition, it stays DuckDB's test for a match. */
+    private static void keepTests(JsonNode node, boolean isCondition) {
+        if (isCondition && Trees.functionName(node).equals(MATCHES)) TreeDialect.call((ObjectNode) node, TEST);
+        boolean hasConditions = (isCondition && !Trees.isQuery(node))
+                || TAKES_BOOLEAN.matcher(Trees.operation(node)).matches()
+                || (Trees.functionName(node.path("child")).equals(MATCHES)
+                        && node.at("/cast_type/id").asText().matches("BOOLEAN|.*INT.*"));
+        if (node.isArray()) node.forEach(element -> keepTests(element, isCondition));
+        for (var part : node.properties())
+            if (part.getValue().isContainerNode())
+                keepTests(
+                        part.getValue(),
+                        hasConditions || part.getKey().matches("where_clause|having|qualify|condition|filter|expr"));
     }
 
     private void translateCall(ObjectNode call) {
@@ -27,38 +54,22 @@ record RegexDialect(DuckSession duck, Consumer<String> notices) {
         boolean replaces = function.equals("regexp_replace");
         int flagsAt = replaces ? 3 : 2;
         Optional<String> flags = arguments.has(flagsAt) ? constant(arguments.get(flagsAt)) : Optional.of("");
-        Optional<String> pattern = constant(arguments.get(1));
-        Optional<Regex> regex = pattern.map(Regex::of);
-        if (!flags.orElse("?").matches("[gics]*") || pattern.orElse("").matches("(?s)\\(\\?\\w*m.*")) {
-            notices.accept(
-                    "a regular expression with flags other than g, i, c and s follows the rules of RE2, not those of PostgreSQL");
-            return;
-        }
-        if (pattern.orElse("").replace("\\\\", "").matches("(?s).*\\\\[bB].*"))
-            notices.accept(
-                    "outside of brackets \\b and \\B test for a word boundary, but in PostgreSQL they are a backspace and a backslash; write \\y or \\Y");
-        boolean usesMatch = !function.equals("regexp_matches");
+        Optional<String> pattern = constant(arguments.get(1)).filter(text -> flags.isPresent());
+        Optional<Regex> regex = pattern.flatMap(text -> Regex.ifValid(text, flags.orElseThrow()));
+        boolean givesGroups = function.equals(MATCHES) || function.equals("regexp_match");
+        if (!givesGroups && pattern.isPresent() && regex.isEmpty()) return;
+        if (arguments.size() == flagsAt) arguments.add(duck.parseExpression("''"));
         // A computed replacement may name a group.
-        String replacement = replaces ? constant(arguments.path(2)).orElse("\\1") : "";
-        if (usesMatch) check(regex, replacement);
-        if (usesMatch && (regex.filter(Regex::isSimple).isEmpty() || replacement.contains("\\"))) {
-            if (arguments.size() == flagsAt) arguments.add(duck.parseExpression("''"));
-            TreeDialect.call(call, "pg_" + function);
-        } else if (regex.isEmpty()) TreeDialect.wrap(duck, (ObjectNode) arguments.get(1), "pg_pattern");
-        else
-            arguments.set(
-                    1,
-                    duck.parseExpression(Lexer.quoteString(
-                            (usesMatch ? "(?s)" : "") + regex.get().re2())));
-    }
-
-    private void check(Optional<Regex> regex, String replacement) {
-        if (regex.map(Regex::mixesLazyAndGreedy).orElse(true))
-            notices.accept(
-                    "if a regular expression mixes lazy quantifiers with greedy ones or with alternatives, PostgreSQL may match another part of the text");
-        if (regex.map(Regex::hasBranches).orElse(true) && replacement.matches("(?s).*\\\\[1-9].*"))
-            notices.accept(
-                    "if the groups of a regular expression can divide a match in several ways, PostgreSQL may choose another; write longer alternatives first");
+        boolean needsGroups = givesGroups
+                || (replaces && constant(arguments.path(2)).orElse("\\").contains("\\"));
+        if (regex.isPresent()
+                && !needsGroups
+                && (function.equals(TEST) || regex.get().isSimple())) {
+            arguments.set(1, duck.parseExpression(Lexer.quoteString(regex.get().re2())));
+            if (flags.orElseThrow().contains("g")) arguments.set(flagsAt, duck.parseExpression("'g'"));
+            else arguments.remove(flagsAt);
+        } else if (function.equals(TEST)) TreeDialect.call(call, "pg_regexp_test");
+        else if (!function.equals(MATCHES)) TreeDialect.call(call, "pg_" + function);
     }
 
     /** A parameter arrives as a cast of a literal. */

@@ -1,7 +1,7 @@
 package akkord.protocol.engine.dialect;
 
-import akkord.protocol.engine.duckdb.Regex;
 import akkord.protocol.engine.duckdb.ResultType;
+import akkord.protocol.engine.regex.Regex;
 import akkord.protocol.grpc.v1.SqlParameter;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.sql.ArrayText;
@@ -36,6 +36,12 @@ public final class TokenDialect {
     /** With a length at its end, it stands in for {@code varchar(n)}, whose length DuckDB would drop. */
     static final String LIMITED_TEXT = "akkord_varchar_";
 
+    /** The same for {@code char(n)}. */
+    static final String PADDED_TEXT = "akkord_char_";
+
+    /** The macro around a number in the path of {@code #>}. Without an argument it stands for the empty path. */
+    public static final String PATH_STEP = "pg_path_step";
+
     private static final int PARAMETERS_MAX = 65_535;
     private static final int DECIMAL_DIGITS_MAX = 38;
 
@@ -49,8 +55,6 @@ public final class TokenDialect {
             BARE_NUMERIC,
             "float",
             "double",
-            "jsonb",
-            "json",
             "name",
             "varchar",
             "unknown",
@@ -67,6 +71,7 @@ public final class TokenDialect {
 
     private final Tokens in;
     private final SqlRequest request;
+    private final boolean isLegacy;
     private final ToLongFunction<String> relationOid;
     private final StringBuilder out = new StringBuilder();
 
@@ -75,32 +80,21 @@ public final class TokenDialect {
 
     private boolean expectsType;
 
-    private TokenDialect(SqlRequest request, ToLongFunction<String> relationOid) {
+    private TokenDialect(SqlRequest request, ToLongFunction<String> relationOid, boolean isLegacy) {
+        this.isLegacy = isLegacy;
         this.in = new Tokens(request.getStatement());
         this.request = request;
         this.relationOid = relationOid;
     }
 
     /** With {@code describe_only} the parameters stay. @param relationOid for {@code 'name'::regclass} */
-    public static String translate(SqlRequest request, ToLongFunction<String> relationOid) {
-        TokenDialect dialect = new TokenDialect(request, relationOid);
+    public static String translate(SqlRequest request, ToLongFunction<String> relationOid, boolean isLegacy) {
+        TokenDialect dialect = new TokenDialect(request, relationOid, isLegacy);
         while (!dialect.in.atEnd()) dialect.next();
         String sql = dialect.out.toString();
         if (sql.indexOf('\0') >= 0)
             throw new SqlFailure(SqlState.CHARACTER_NOT_IN_REPERTOIRE, "text cannot contain the character U+0000");
         return sql;
-    }
-
-    /** Returns the notices for differences from PostgreSQL that the syntax tree does not show. */
-    public static List<String> notices(String statement) {
-        List<String> notices = new ArrayList<>();
-        for (Tokens in = new Tokens(statement); !in.atEnd(); in.next()) {
-            if (in.peek(0).is("jsonb") && in.peek(1).is("[")) notices.add(JsonbDialect.NOTICE);
-            if (in.peek(0).is("regexp_matches") && in.peek(1).is("("))
-                notices.add(
-                        "regexp_matches gives a boolean, and in PostgreSQL the matches; write ~ for a test, or regexp_extract_all for the matches");
-        }
-        return notices;
     }
 
     /** A type of {@link SqlType} as DuckDB names it. */
@@ -125,7 +119,7 @@ public final class TokenDialect {
             return;
         Token token = in.next();
         switch (token.kind()) {
-            case WORD -> out.append(isOnlyReservedInDuckDb(token) ? Lexer.quoteName(token.name()) : token.name());
+            case WORD -> out.append(word(token));
             case QUOTED_NAME -> out.append(Lexer.quoteName(token.text()));
             case STRING -> out.append(untyped(token.text()));
             case PARAMETER -> out.append(' ').append(parameter(token)).append(' ');
@@ -135,6 +129,11 @@ public final class TokenDialect {
         if (token.is("(")) inCast.push(in.peek(-2).isAny("cast", "try_cast"));
         else if (token.is(")")) inCast.poll();
         expectsType = token.is("::") || (token.is("as") && Boolean.TRUE.equals(inCast.peek()));
+    }
+
+    private String word(Token word) {
+        if (!isLegacy && word.is("regexp_matches") && in.peek(0).is("(")) return RegexDialect.MATCHES;
+        return isOnlyReservedInDuckDb(word) ? Lexer.quoteName(word.name()) : word.name();
     }
 
     /** @param word has just been consumed */
@@ -151,12 +150,13 @@ public final class TokenDialect {
                 : untypedText(in.peek(0));
         if (pattern.isEmpty() || in.peek(1).isAny("escape", "||", "::"))
             throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "SIMILAR TO takes a constant pattern, without ESCAPE");
-        String regex = java.util.regex.Pattern.compile("(?s)\\\\.|\\[[^]]*]|[%_.^$]")
+        String regex = java.util.regex.Pattern.compile("(?s)\\\\.|\\[\\^?]?(?:\\[:\\w+:]|\\\\.|[^]])*]|[%_.^$]")
                 .matcher(pattern.get())
                 .replaceAll(part -> java.util.regex.Matcher.quoteReplacement(
                         switch (part.group()) {
                             case "%" -> ".*";
                             case "_" -> ".";
+                            case "\\\"" -> ")(?:";
                             case ".", "^", "$" -> "\\" + part.group();
                             default -> part.group();
                         }));
@@ -165,24 +165,36 @@ public final class TokenDialect {
                 .append(
                         request.getDescribeOnly() && token.kind() == Kind.PARAMETER
                                 ? parameter(token)
-                                : Lexer.quoteString("(?s)" + Regex.of(regex).re2()));
+                                : Lexer.quoteString(wholeText("^(?:" + regex + ")$")));
         return true;
+    }
+
+    private String wholeText(String regex) {
+        Optional<Regex> parsed = isLegacy ? Optional.empty() : Regex.ifValid(regex, "");
+        return parsed.map(Regex::re2).orElse("(?s)" + regex);
     }
 
     private boolean type() {
         int length = in.peek(1).is("varying") ? 3 : 2;
+        boolean isPadded = !isLegacy && length == 2 && in.peek(0).isAny("char", "character");
+        if (isPadded && !in.peek(1).isAny("(", "[")) {
+            in.next();
+            out.append(PADDED_TEXT).append("1 ");
+            return true;
+        }
         if (in.peek(0).isAny("varchar", "char", "character")
                 && in.peek(length - 1).is("(")
                 && in.peek(length).text().matches("\\d{1,9}")
                 && in.peek(length + 1).is(")")
                 && !in.peek(length + 2).is("[")) {
-            out.append(LIMITED_TEXT).append(in.peek(length).text()).append(' ');
+            out.append(isPadded ? PADDED_TEXT : LIMITED_TEXT)
+                    .append(in.peek(length).text())
+                    .append(' ');
             in.take(length + 2);
             return true;
         }
         Token name = in.peek(0);
-        // JsonbDialect looks for these casts.
-        if (name.is("jsonb") && !in.peek(1).is("[")) return false;
+
         boolean isChar = name.kind() == Kind.QUOTED_NAME && name.text().equals("char");
         String other = isChar ? "varchar" : TYPES.get(name.name());
         if (other == null || !name.isName() || in.peek(1).is("(")) return false;
@@ -261,10 +273,11 @@ public final class TokenDialect {
                 && in.peek(end + 2).is("[")
                 && in.peek(end + 3).is("]")) end += 4;
         if (isEnclosed && !in.peek(end++).is(")")) return false;
+        if (!isLegacy && steps.isEmpty() && in.peek(0).is("#>>")) out.append(" ->> " + PATH_STEP + "()");
         for (int i = 0; i < steps.size(); i++) {
             String step = String.valueOf(steps.get(i));
             out.append(i == steps.size() - 1 && in.peek(0).is("#>>") ? " ->> " : " " + JSON_ARROW + " ")
-                    .append(step.matches("-?\\d{1,9}") ? step : Lexer.quoteString(step));
+                    .append(step.matches("0|-?[1-9]\\d{0,8}") ? PATH_STEP + "(" + step + ")" : Lexer.quoteString(step));
         }
         in.take(end);
         return true;

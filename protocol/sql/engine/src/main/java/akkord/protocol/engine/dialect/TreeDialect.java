@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,6 +19,8 @@ public final class TreeDialect {
 
     /** The macro that gives a value's text, as a cast does. */
     public static final String TEXT = "pg_text";
+    /** The macro that gives the text that a client would see. */
+    public static final String OUTPUT = "pg_output";
     /** A macro of setup.sql with this prefix, a function's name and a number of arguments replaces such calls of the function. */
     public static final String REPLACEMENT = "postgres_";
 
@@ -41,7 +42,8 @@ public final class TreeDialect {
     private static final Set<String> USER_NAMES = Set.of("current_user", "session_user", "current_role", "user");
 
     /** Functions that DuckDB's parser renames. */
-    private static final Map<String, String> PARSED_NAMES = Map.of("count_star", "count", "list_value", "array");
+    private static final Map<String, String> PARSED_NAMES =
+            Map.of("count_star", "count", "list_value", "array", RegexDialect.MATCHES, "regexp_matches");
 
     private static final Map<String, String> CLOCKS = Map.of(
             "now", "TIMESTAMPTZ",
@@ -54,19 +56,18 @@ public final class TreeDialect {
     private final DuckSession duck;
     private final String user;
     private final String version;
-    private final boolean keepsOldResults;
+    private final boolean isLegacy;
     /** The arguments of round and trunc, whose further digits nobody misses. */
     private final Set<JsonNode> rounded = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
-    public TreeDialect(DuckSession duck, String user, String version, boolean keepsOldResults) {
-        this.keepsOldResults = keepsOldResults;
+    public TreeDialect(DuckSession duck, String user, String version, boolean isLegacy) {
+        this.isLegacy = isLegacy;
         this.duck = duck;
         this.user = user;
         this.version = version;
     }
 
-    /** @param notices receives a message for each expression whose result may still differ from PostgreSQL's */
-    public void translate(ObjectNode query, boolean isView, Consumer<String> notices) {
+    public void translate(ObjectNode query) {
         for (ObjectNode select : Trees.all(query, node -> node.has("select_list")))
             for (JsonNode item : select.path("select_list")) name((ObjectNode) item, nameOf(item));
         for (JsonNode item : firstSelect(query).path("select_list"))
@@ -76,10 +77,12 @@ public final class TreeDialect {
                             part -> Trees.is(part, "STAR")
                                     && (part == item || part.path("columns").asBoolean())))
                 name((ObjectNode) item, UNNAMED);
+        query.path("select_list").forEach(item -> pad((ObjectNode) item));
         JsonbDialect jsonb = new JsonbDialect(duck);
-        if (!keepsOldResults) {
-            new RegexDialect(duck, notices).translate(query);
-            if (!jsonb.translate(query, isView)) notices.accept(JsonbDialect.NOTICE);
+        if (!isLegacy) {
+            new RowDialect(duck).translate(query);
+            new RegexDialect(duck).translate(query);
+            jsonb.translate(query);
         }
         jsonb.castToJson(query);
         Trees.all(query, node -> Trees.is(node, "FUNCTION") && node.hasNonNull("filter"))
@@ -95,6 +98,18 @@ public final class TreeDialect {
         elementsByAlias(query);
         Trees.all(query, node -> Trees.isTable(node) && Trees.type(node).equals("TABLE_FUNCTION"))
                 .forEach(TreeDialect::nameSingleColumn);
+    }
+
+    /** The trailing spaces of a {@code char(n)} count only when it is printed. */
+    private void pad(ObjectNode item) {
+        String type = item.at("/cast_type/type_info/expr/type_name").asText();
+        if (!type.matches(TokenDialect.PADDED_TEXT + "\\d+")) return;
+        wrap(item, "pg_padded");
+        item.withArrayProperty("children").add(duck.parseExpression(length(type)));
+    }
+
+    private static String length(String textType) {
+        return textType.substring(textType.lastIndexOf('_') + 1);
     }
 
     /** Turns calls of scalar functions in FROM, which DuckDB does not take there, into subqueries with one row. */
@@ -210,6 +225,7 @@ public final class TreeDialect {
             anyOfArray(expression.at("/subquery/node/select_list/0"));
         if (Trees.type(expression).equals("ARRAY_EXTRACT") && !isText(expression.at("/children/1")))
             wrap((ObjectNode) expression.at("/children/1"), "pg_subscript");
+        if (!isLegacy && Trees.type(expression).equals("ARRAY_SLICE")) limitSlice(expression);
         String function = Trees.functionName(expression);
         String replacement =
                 REPLACEMENT + function + "_" + expression.path("children").size();
@@ -218,7 +234,7 @@ public final class TreeDialect {
             case TokenDialect.JSON_ARROW, "json_extract" -> jsonMember(expression, false);
             case "->>", "json_extract_string" -> jsonMember(expression, true);
             case "~~", "!~~", "~~*", "!~~*" -> escapeLike(expression);
-            case "concat", "concat_ws" -> expression.path("children").forEach(part -> asText((ObjectNode) part));
+            case "concat", "concat_ws" -> expression.path("children").forEach(part -> asOutput((ObjectNode) part));
             case "||" -> concatenate(expression);
             case "format" -> TextFormats.translate(duck, expression);
             case "@>" -> call(expression, "pg_contains");
@@ -248,7 +264,7 @@ public final class TreeDialect {
         }
     }
 
-    static void call(ObjectNode expression, String function) {
+    public static void call(ObjectNode expression, String function) {
         expression
                 .put("function_name", function)
                 .put("is_operator", false)
@@ -259,6 +275,12 @@ public final class TreeDialect {
     /** DuckDB's own functions round numbers to doubles. They remain for JSONPath with wildcards, which PostgreSQL's arrows do not have. */
     private void jsonMember(ObjectNode arrow, boolean asText) {
         JsonNode step = arrow.at("/children/1");
+        if (Trees.functionName(step).equals(TokenDialect.PATH_STEP)
+                && step.path("children").isEmpty()) {
+            arrow.withArrayProperty("children").remove(1);
+            call(arrow, "pg_json_unquoted");
+            return;
+        }
         String text = Trees.literal(step).orElse("");
         boolean isArrow = arrow.path("is_operator").asBoolean();
         if (text.length() <= PATH_CHARS_MAX && text.matches("\\$(" + PATH_STEP + ")+")) followPath(arrow, text);
@@ -352,6 +374,22 @@ public final class TreeDialect {
                 && !Trees.any(value, part -> Trees.is(part, "STAR") || Trees.is(part, "PARAMETER"))) wrap(value, TEXT);
     }
 
+    /** Unlike a cast, {@code concat} writes a boolean as t or f. */
+    private void asOutput(ObjectNode value) {
+        asText(value);
+        if (isLegacy) return;
+        if (Trees.functionName(value).equals(TEXT)) call(value, OUTPUT);
+        else if (value.at("/value/value").isBoolean()) wrap(value, OUTPUT);
+    }
+
+    /** In DuckDB a negative bound counts from the end. It parses a missing bound as an empty list. */
+    private void limitSlice(JsonNode slice) {
+        for (String path : List.of("/children/1", "/children/2"))
+            if (slice.at(path) instanceof ObjectNode bound
+                    && !bound.at("/value/type/id").asText().equals("LIST")
+                    && !Trees.functionName(bound).equals("list_value")) wrap(bound, "pg_slice_bound");
+    }
+
     private void translateCast(ObjectNode cast) {
         ObjectNode value = (ObjectNode) cast.path("child");
         if (cast.at("/cast_type/id").asText().equals("VARCHAR")) {
@@ -364,12 +402,12 @@ public final class TreeDialect {
                 && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
             wrap(value, "pg_whole");
         String type = cast.at("/cast_type/type_info/expr/type_name").asText();
-        if (type.matches(TokenDialect.LIMITED_TEXT + "\\d+")) {
+        if (type.matches("(" + TokenDialect.LIMITED_TEXT + "|" + TokenDialect.PADDED_TEXT + ")\\d+")) {
             asText(value);
-            ObjectNode cut = duck.parseExpression(
-                    "\"left\"(CAST(1 AS VARCHAR), " + type.substring(TokenDialect.LIMITED_TEXT.length()) + ")");
+            ObjectNode cut = duck.parseExpression("\"left\"(CAST(1 AS VARCHAR), " + length(type) + ")");
             ((ObjectNode) cut.at("/children/0")).set("child", value);
             Trees.replace(cast, cut);
+            if (type.startsWith(TokenDialect.PADDED_TEXT)) wrap(cast, "pg_unpadded");
             return;
         }
         if (cast.at("/cast_type/type_info/scale").asInt() != ResultType.BARE_NUMERIC_SCALE

@@ -61,9 +61,13 @@ public final class Database {
         });
         define("akkord_json_elements", (json, unused) -> JsonText.elements(json));
         define("akkord_jsonb", (json, form) -> Jsonb.valueOf(form).of(json));
-        define("akkord_pattern", (pattern, unused) -> Regex.of(pattern).re2());
-        define("akkord_replace", Regex::replace);
-        define("akkord_split", Regex::split);
+        define("akkord_jsonb_key", JsonbKeys::check);
+        define("akkord_jsonb_concatenate", Jsonb::concatenate);
+        define("akkord_json_build", JsonText::build);
+        define("akkord_pattern", RegexFunctions::re2);
+        define("akkord_replace", RegexFunctions::replace);
+        define("akkord_split", RegexFunctions::split);
+        define("akkord_matches", RegexFunctions::matches);
         define("akkord_array_text", (json, unused) -> ResultType.of("VARCHAR[]").text(json));
         define(
                 "akkord_decimal",

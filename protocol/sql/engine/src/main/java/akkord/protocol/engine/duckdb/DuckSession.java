@@ -55,6 +55,15 @@ public final class DuckSession implements AutoCloseable {
             this.details = details;
         }
 
+        /** Returns the error that DuckDB gives for an unknown column. */
+        public static Failed missingColumn(String name) {
+            return new Failed(
+                    "",
+                    Trees.object()
+                            .put("exception_type", "binder")
+                            .put("exception_message", "Referenced column \"" + name + "\" not found"));
+        }
+
         /** The text that DuckDB was given. */
         public String sql() {
             return sql;

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +31,11 @@ final class JsonText {
                 .anyMatch(number -> number.compareTo(BigDecimal.valueOf(number.doubleValue())) != 0);
     }
 
-    /** @param step {@code .} and a field's name, or {@code #} and an index, which counts from the end if it is negative */
+    /** @param step {@code .} and a field's name, or {@code #} and an index, which counts from the end if it is negative, or {@code ?} and a number that may be either */
     static @Nullable String member(String json, String step) {
         try (JsonParser parser = JSON.createParser(json)) {
             JsonToken first = parser.nextToken();
-            if (step.startsWith("#")) {
+            if (step.startsWith("#") || (step.startsWith("?") && first == JsonToken.START_ARRAY)) {
                 if (first != JsonToken.START_ARRAY) return null;
                 List<String> elements = elements(parser, json);
                 long index = Long.parseLong(step.substring(1));
@@ -66,6 +67,22 @@ final class JsonText {
         } catch (IOException malformed) {
             throw new IllegalArgumentException("malformed JSON", malformed);
         }
+    }
+
+    /** Writes an array or an object as PostgreSQL's constructors do. @param values an array of strings, each with an argument's JSON */
+    static String build(String values, String kind) {
+        List<String> parts = new ArrayList<>();
+        Trees.read(values).forEach(value -> parts.add(value.asText()));
+        if (kind.equals("array")) return "[" + String.join(", ", parts) + "]";
+        StringJoiner object = new StringJoiner(", ", "{", "}");
+        for (int i = 0; i < parts.size(); i += 2) {
+            String key = parts.get(i);
+            if (i + 1 == parts.size() || "n[{".indexOf(key.charAt(0)) >= 0)
+                throw new IllegalArgumentException(
+                        "an object needs pairs of a key and a value, and each key must be a text or a number");
+            object.add((key.startsWith("\"") ? key : '"' + key + '"') + " : " + parts.get(i + 1));
+        }
+        return object.toString();
     }
 
     /** A string without its quotes and escapes, null for JSON's null, and any other value unchanged. */

@@ -13,11 +13,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The two forms that a JSON text has as PostgreSQL's {@code jsonb}. */
+/** The forms that a JSON text has as PostgreSQL's {@code jsonb}. */
 enum Jsonb {
     /** The text that PostgreSQL prints. */
     TEXT,
+    /** That text without trailing zeros in its numbers, so that equal values have equal texts. */
+    TRIMMED,
     /** A text that compares as the value does. Its first character ranks null, strings, numbers, booleans, arrays and objects. */
     SORT_KEY;
 
@@ -35,14 +39,24 @@ enum Jsonb {
         }
     }
 
+    /** The operator {@code ||} for two values in the form {@link #TEXT}: it merges objects, and joins anything else as arrays. */
+    static String concatenate(String left, String right) {
+        boolean areObjects = left.startsWith("{") && right.startsWith("{");
+        String members = Stream.of(left, right)
+                .map(value -> areObjects || value.startsWith("[") ? value.substring(1, value.length() - 1) : value)
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(", "));
+        return areObjects ? TEXT.of("{" + members + "}") : "[" + members + "]";
+    }
+
     private String value(JsonParser parser) throws IOException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser);
             case START_ARRAY -> array(parser);
             case VALUE_STRING -> string(parser.getText());
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser.getDecimalValue());
-            case VALUE_NULL -> this == TEXT ? "null" : "1";
-            default -> (this == TEXT ? "" : "4") + parser.getText();
+            case VALUE_NULL -> this != SORT_KEY ? "null" : "1";
+            default -> (this != SORT_KEY ? "" : "4") + parser.getText();
         };
     }
 
@@ -52,7 +66,8 @@ enum Jsonb {
             parser.nextToken();
             fields.put(name.getBytes(UTF_8), string(name) + ": " + value(parser));
         }
-        return (this == TEXT ? "{" : "6" + HEX.toHexDigits(fields.size())) + String.join(", ", fields.values()) + "}";
+        return (this != SORT_KEY ? "{" : "6" + HEX.toHexDigits(fields.size())) + String.join(", ", fields.values())
+                + "}";
     }
 
     private String array(JsonParser parser) throws IOException {
@@ -60,7 +75,7 @@ enum Jsonb {
         while (parser.nextToken() != JsonToken.END_ARRAY) elements.add(value(parser));
         // PostgreSQL sorts an empty array before null, unless it is nested.
         if (this == SORT_KEY && elements.isEmpty() && parser.getParsingContext().inRoot()) return "0";
-        return (this == TEXT ? "[" : "5" + HEX.toHexDigits(elements.size())) + String.join(", ", elements) + "]";
+        return (this != SORT_KEY ? "[" : "5" + HEX.toHexDigits(elements.size())) + String.join(", ", elements) + "]";
     }
 
     private String string(String text) {
@@ -79,6 +94,7 @@ enum Jsonb {
         if (Math.abs((long) number.scale()) > SCALE_MAX)
             throw new IllegalArgumentException("a number is out of range for jsonb");
         if (this == TEXT) return number.toPlainString();
+        if (this == TRIMMED) return number.stripTrailingZeros().toPlainString();
         if (number.signum() == 0) return "31";
         String magnitude = HEX.toHexDigits(SCALE_MAX + number.precision() - number.scale())
                 + number.abs().stripTrailingZeros().unscaledValue() + " ";

@@ -121,6 +121,11 @@ public final class Trees {
         return node.path("function_name").asText().toLowerCase(Locale.ROOT);
     }
 
+    /** Returns the name of a call's function, or the {@link #type} of another expression. */
+    public static String operation(JsonNode node) {
+        return node.has("function_name") ? functionName(node) : type(node);
+    }
+
     /** The parts of a column reference; empty if the node is none. */
     public static List<String> columnPath(JsonNode node) {
         List<String> path = new ArrayList<>();
@@ -181,6 +186,21 @@ public final class Trees {
     private static void collect(JsonNode node, Predicate<JsonNode> wanted, List<ObjectNode> found) {
         for (JsonNode child : node) collect(child, wanted, found);
         if (node instanceof ObjectNode object && wanted.test(node)) found.add(object);
+    }
+
+    /** Whether two expressions differ only in their aliases, their places in the text, and in whether columns name their tables. */
+    public static boolean isSame(JsonNode a, JsonNode b) {
+        if (is(a, "COLUMN_REF"))
+            return columnName(a).equals(columnName(b))
+                    && (columnPath(a).size() != columnPath(b).size()
+                            || columnPath(a)
+                                    .get(0)
+                                    .equalsIgnoreCase(columnPath(b).get(0)));
+        if (!a.isContainerNode() || a.size() != b.size()) return a.equals(b);
+        for (int i = 0; a.isArray() && i < a.size(); i++) if (!isSame(a.path(i), b.path(i))) return false;
+        return a.properties().stream()
+                .allMatch(part -> part.getKey().matches("alias|query_location.*")
+                        || isSame(part.getValue(), b.path(part.getKey())));
     }
 
     /** Turns an expression into another, and keeps its alias. */

@@ -33,7 +33,7 @@ final class SameValues {
     private static boolean gives(Column column, FieldType wanted) {
         return switch (column.type()) {
             case BOOLEAN, DOUBLE, DATE, TIMESTAMP, JSON ->
-                wanted.sql().equals(column.type().name());
+                wanted.sql().equals(column.type().name()) && wanted.kind() != FieldType.Kind.JSONB;
             case LONG -> wanted.kind() == FieldType.Kind.INTEGER || wanted.kind() == FieldType.Kind.DOUBLE;
             case DECIMAL -> wanted.kind() == FieldType.Kind.DECIMAL && wanted.scale() == column.scale();
             case STRING -> wanted.kind() == FieldType.Kind.TEXT;

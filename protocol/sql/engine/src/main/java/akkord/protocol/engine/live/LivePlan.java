@@ -254,7 +254,7 @@ final class LivePlan {
             for (JsonNode key : selects.groupKeys(select)) {
                 String name = "";
                 for (JsonNode item : select.path("select_list"))
-                    if (Selects.isSame(key, item))
+                    if (Trees.isSame(key, item))
                         name = item.path("alias").asText().isEmpty()
                                 ? Trees.columnName(item)
                                 : item.path("alias").asText();

@@ -7,7 +7,6 @@ import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
-import akkord.protocol.grpc.engine.LiveOptions;
 import akkord.protocol.grpc.engine.LiveTarget;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -88,7 +87,7 @@ final class LiveRun {
             readers.add(new Reader(
                     source,
                     readers.isEmpty() ? checkpoint : checkpoint.getMoreSourcesBuilder(readers.size() - 1),
-                    statement.getLive()));
+                    statement));
     }
 
     /** The checkpoint from which the next plan goes on, and the fields that have outgrown this one. */
@@ -258,13 +257,13 @@ final class LiveRun {
         private final Optional<WindowProgress> progress;
         private long refreshedNanos = System.nanoTime();
 
-        Reader(LivePlan.Source source, LiveCheckpoint.Builder position, LiveOptions options) {
+        Reader(LivePlan.Source source, LiveCheckpoint.Builder position, RunStatement statement) {
             this.source = source;
             this.position = position;
             feed = new Feed(link, position.getTopic(), position.getTopicId(), position.getReplayFromList());
             progress = source.windows()
                     .map(windows ->
-                            new WindowProgress(duck, windows, source.batch().name(), options, position.build()));
+                            new WindowProgress(duck, windows, source.batch().name(), statement, position.build()));
         }
 
         void replay() {
@@ -276,6 +275,7 @@ final class LiveRun {
                     plan.result.bisect(
                             batch, part -> take(part, Optional.empty()), (partition, record, reason) -> refreshIfDue());
             }
+            progress.ifPresent(WindowProgress::endReplay);
             // The checkpoint has counted these.
             feed.takeSkipped((partition, record, reason) -> {});
             progress.ifPresent(windows -> feed.countMissing(position.getReplayRecords() - windows.replayRecords()));
@@ -398,13 +398,6 @@ final class LiveRun {
                 public void untimed(long rows) {
                     found.add(
                             "no valid time for the window, or one that is more than an hour ahead, and so no window",
-                            rows);
-                }
-
-                @Override
-                public void forgotten(long rows) {
-                    remark(
-                            "been late while one session stayed open, and may be counted in a session after a restart: raise the option lateness",
                             rows);
                 }
 

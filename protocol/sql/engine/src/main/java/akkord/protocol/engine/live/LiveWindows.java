@@ -9,7 +9,6 @@ import akkord.protocol.sql.Lexer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.StringJoiner;
 
 /**
  * The rows that open windows need, or their {@link Partials}, in a temporary table. The view {@link #due} shows them with the
@@ -30,6 +29,7 @@ final class LiveWindows {
     private final String alias;
     private final String batch;
     private final Optional<Partials> partials;
+    private final Optional<LateRows> lateRows;
     private long unmerged;
     private long merged;
     private long nextSessionEnd = Long.MAX_VALUE;
@@ -46,7 +46,13 @@ final class LiveWindows {
         kept = batch + "_kept";
         this.partials = partials;
         duck.execute("CREATE OR REPLACE TEMP TABLE " + kept + " AS " + toKeep("false"));
+        lateRows = window.isSession() ? Optional.of(new LateRows(duck, window, alias, batch, kept)) : Optional.empty();
         showDue(0, 0);
+    }
+
+    /** Present for sessions. */
+    Optional<LateRows> lateRows() {
+        return lateRows;
     }
 
     String due() {
@@ -64,9 +70,7 @@ final class LiveWindows {
      */
     String late(long closed) {
         if (!window.isSession()) return TIME + " < " + closed;
-        String key = "("
-                + String.join(
-                        "", window.keys().stream().map(each -> each + ", ").toList()) + "0, 0) AS __key";
+        String key = LateRows.key(window);
         String as = " AS " + Lexer.quoteName(alias);
         String sessions = window.sessions(
                 "FROM " + kept + " UNION ALL FROM " + batch + " WHERE " + TIME + " >= " + closed, alias);
@@ -99,7 +103,7 @@ final class LiveWindows {
      * @param dropped for sessions: where rows were late when they were first read
      */
     void add(long oldest, long closed, long timeMax, List<LateSpan> dropped) {
-        String wanted = window.isSession() ? notIn(dropped) : TIME + " >= " + openFrom(closed);
+        String wanted = lateRows.map(late -> late.take(dropped)).orElse(TIME + " >= " + openFrom(closed));
         nextSessionEnd = Math.min(nextSessionEnd, oldest + window.size());
         unmerged += duck.execute("INSERT INTO " + kept + " " + toKeep(wanted + " AND " + TIME + " <= " + timeMax));
         if (partials.isEmpty()) return;
@@ -164,16 +168,5 @@ final class LiveWindows {
     private String toKeep(String condition) {
         String rows = "SELECT * FROM " + batch + " WHERE " + condition;
         return partials.map(split -> split.of(rows)).orElse(rows);
-    }
-
-    private static String notIn(List<LateSpan> spans) {
-        if (spans.isEmpty()) return "true";
-        StringJoiner values = new StringJoiner(", ");
-        for (LateSpan span : spans)
-            values.add("(" + span.getPartition() + ", " + span.getFrom() + ", " + span.getBelow() + ", "
-                    + span.getClosedMicros() + ")");
-        return "NOT EXISTS (FROM (VALUES " + values + ") AS __late(__partition, __from, __below, __closed)"
-                + " WHERE __partition = _partition AND _offset >= __from AND _offset < __below AND " + TIME
-                + " < __closed)";
     }
 }

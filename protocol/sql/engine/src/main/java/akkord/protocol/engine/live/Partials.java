@@ -101,9 +101,9 @@ final class Partials {
         List<String> names = new ArrayList<>();
         for (ObjectNode group : groups) names.add(split.addKey(duck.printExpression(group), "__g" + names.size()));
         for (ObjectNode use :
-                Aggregates.own(select, node -> groups.stream().anyMatch(group -> Selects.isSame(group, node))))
+                Aggregates.own(select, node -> groups.stream().anyMatch(group -> Trees.isSame(group, node))))
             for (int i = 0; i < groups.size(); i++)
-                if (Selects.isSame(groups.get(i), use)) Trees.replace(use, duck.parseExpression(names.get(i)));
+                if (Trees.isSame(groups.get(i), use)) Trees.replace(use, duck.parseExpression(names.get(i)));
         ObjectNode merging =
                 duck.parse("SELECT 1 FROM " + table + (names.isEmpty() ? "" : " GROUP BY " + String.join(", ", names)));
         for (String clause : List.of("from_table", "group_expressions", "group_sets", "aggregate_handling"))

@@ -65,7 +65,7 @@ record Selects(DuckSession duck, Aggregates aggregates) {
             for (JsonNode item : select.path("select_list"))
                 if (Trees.columnPath(key).size() == 1
                         && item.path("alias").asText().equalsIgnoreCase(Trees.columnName(key))
-                        && !Trees.any(item, part -> isSame(part, key))
+                        && !Trees.any(item, part -> Trees.isSame(part, key))
                         && ifValid("SELECT " + duck.printExpression(key) + rowsOf(select))
                                 .isEmpty()) meant = item;
             keys.add(meant.deepCopy());
@@ -79,7 +79,7 @@ record Selects(DuckSession duck, Aggregates aggregates) {
         List<ObjectNode> keys = new ArrayList<>();
         if (!calls.isEmpty()) calls.get(0).path("partitions").forEach(key -> keys.add(key.deepCopy()));
         for (JsonNode call : calls)
-            keys.removeIf(key -> Streams.stream(call.path("partitions")).noneMatch(other -> isSame(key, other)));
+            keys.removeIf(key -> Streams.stream(call.path("partitions")).noneMatch(other -> Trees.isSame(key, other)));
         return keys;
     }
 
@@ -88,21 +88,6 @@ record Selects(DuckSession duck, Aggregates aggregates) {
         return aggregating(query, table).or(() -> above(query, table).stream()
                 .filter(select -> !partitionKeys(select).isEmpty())
                 .findFirst());
-    }
-
-    /** Whether two expressions differ only in their aliases, their places in the text, and in whether columns name their tables. */
-    static boolean isSame(JsonNode a, JsonNode b) {
-        if (Trees.is(a, "COLUMN_REF"))
-            return Trees.columnName(a).equals(Trees.columnName(b))
-                    && (Trees.columnPath(a).size() != Trees.columnPath(b).size()
-                            || Trees.columnPath(a)
-                                    .get(0)
-                                    .equalsIgnoreCase(Trees.columnPath(b).get(0)));
-        if (!a.isContainerNode() || a.size() != b.size()) return a.equals(b);
-        for (int i = 0; a.isArray() && i < a.size(); i++) if (!isSame(a.path(i), b.path(i))) return false;
-        return a.properties().stream()
-                .allMatch(part -> part.getKey().matches("alias|query_location.*")
-                        || isSame(part.getValue(), b.path(part.getKey())));
     }
 
     /** The text of the SELECT's FROM and WHERE. */

@@ -7,6 +7,7 @@ import akkord.protocol.engine.plan.WindowCall;
 import akkord.protocol.grpc.engine.LateSpan;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveOptions;
+import akkord.protocol.grpc.engine.RunStatement;
 import com.google.common.base.Suppliers;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,8 +23,10 @@ final class WindowProgress {
     /** A row from further ahead would be kept, and read again at each restart, until its time has come. */
     private static final long AHEAD_MAX = TimeUnit.HOURS.toMicros(1);
 
-    /** Bounds the size of a checkpoint. */
-    private static final int LATE_SPANS_MAX = 20_000;
+    /** After so many new spans of late rows, a checkpoint gets one span for each key instead, if those are fewer. */
+    private static final int NEW_SPANS_MAX = 200;
+    /** The same for a query that a node of 0.3.0 may continue, which reads only spans of offsets. */
+    private static final int NEW_SPANS_OF_OLD_QUERY_MAX = 20_000;
 
     private final DuckSession duck;
     private final LiveWindows windows;
@@ -33,11 +36,15 @@ final class WindowProgress {
     private final List<LateSpan> lateSpans;
     private final Set<Integer> withoutTime = new HashSet<>();
     private long lastWatermark = Watermark.NONE;
+    private final int newSpansMax;
+    private int spansAfterMerge;
     private long closed;
     private long late;
     private boolean keepsClosedWindows;
 
-    WindowProgress(DuckSession duck, LiveWindows windows, String batch, LiveOptions options, LiveCheckpoint from) {
+    WindowProgress(DuckSession duck, LiveWindows windows, String batch, RunStatement statement, LiveCheckpoint from) {
+        LiveOptions options = statement.getLive();
+        newSpansMax = statement.getTarget().getKeepsOldResults() ? NEW_SPANS_OF_OLD_QUERY_MAX : NEW_SPANS_MAX;
         this.duck = duck;
         this.windows = windows;
         this.batch = batch;
@@ -59,7 +66,18 @@ final class WindowProgress {
 
     /** The counts and times of a partition's rows in a batch. */
     private record Part(
-            int partition, long firstOffset, long oldest, long newest, long untimed, long timed, long inSeconds) {}
+            int partition,
+            long firstOffset,
+            long oldest,
+            long newest,
+            long untimed,
+            long timed,
+            long inSeconds,
+            long lastOffset) {
+        boolean overlaps(LateSpan span) {
+            return span.getPartition() == partition && span.getBelow() > firstOffset && span.getFrom() <= lastOffset;
+        }
+    }
 
     /** A row whose time is before the closed time. */
     private record Behind(int partition, long offset, boolean isLate) {}
@@ -69,9 +87,6 @@ final class WindowProgress {
         void untimed(long rows);
 
         void inSeconds(long rows);
-
-        /** The checkpoint has no more room to tell that these rows were late. */
-        void forgotten(long rows);
 
         void dropped(int partition, long offset, String reason);
     }
@@ -89,7 +104,8 @@ final class WindowProgress {
         duck.query(
                 "SELECT _partition, min(_offset), coalesce(min(t), " + timeMax
                         + "), coalesce(max(t), -1), count(*) - count(t), count(t), count(*) FILTER (WHERE "
-                        + WindowCall.IN_SECONDS + ") FROM (SELECT _partition, _offset, " + TIME + ", CASE WHEN " + TIME
+                        + WindowCall.IN_SECONDS + "), max(_offset) FROM (SELECT _partition, _offset, " + TIME
+                        + ", CASE WHEN " + TIME
                         + " <= " + timeMax + " THEN " + TIME + " END AS t FROM " + batch + ") GROUP BY 1",
                 row -> parts.add(new Part(
                         row.getInt(1),
@@ -98,7 +114,8 @@ final class WindowProgress {
                         row.getLong(4),
                         row.getLong(5),
                         row.getLong(6),
-                        row.getLong(7))));
+                        row.getLong(7),
+                        row.getLong(8))));
         long oldest = parts.stream().mapToLong(Part::oldest).min().orElse(timeMax);
         List<Behind> behind = new ArrayList<>();
         if (reports.isPresent() && oldest < closed)
@@ -107,7 +124,7 @@ final class WindowProgress {
                             + closed + " ORDER BY 1, 2",
                     row -> behind.add(new Behind(row.getInt(1), row.getLong(2), row.getBoolean(3))));
         List<LateSpan> spans = windows.window().isSession() ? lateSpans(behind) : List.of();
-        windows.add(oldest, closed, timeMax, reports.isEmpty() ? lateSpans : spans);
+        windows.add(oldest, closed, timeMax, reports.isEmpty() ? spansIn(parts) : spans);
         lateSpans.addAll(spans);
         for (Part part : parts) {
             watermark.observe(part.partition(), part.newest() < 0 ? Watermark.NONE : part.newest(), now);
@@ -120,12 +137,20 @@ final class WindowProgress {
         reports.ifPresent(to -> report(to, parts, behind, timeMax));
     }
 
+    private List<LateSpan> spansIn(List<Part> parts) {
+        return lateSpans.stream()
+                .filter(span -> parts.stream().anyMatch(part -> part.overlaps(span)))
+                .toList();
+    }
+
+    void endReplay() {
+        windows.lateRows().ifPresent(rows -> rows.endReplay(lateSpans));
+    }
+
     private void report(Reports to, List<Part> parts, List<Behind> behind, long timeMax) {
         long untimed = parts.stream().mapToLong(Part::untimed).sum();
         to.untimed(untimed);
-        List<LateSpan> oldest = lateSpans.subList(0, Math.max(0, lateSpans.size() - LATE_SPANS_MAX));
-        to.forgotten(oldest.size());
-        oldest.clear();
+
         to.inSeconds(parts.stream().mapToLong(Part::inSeconds).sum());
         if (untimed > 0)
             duck.query(
@@ -183,8 +208,21 @@ final class WindowProgress {
         checkpoint.clearReplayFrom().setClosedMicros(closed).setLate(late).setReplayRecords(marks.records());
         for (int partition = 0; partition < checkpoint.getReadBelowCount(); partition++)
             checkpoint.addReplayFrom(marks.replayFrom(partition, checkpoint.getReadBelow(partition)));
+        windows.lateRows().ifPresent(this::mergeSpans);
         lateSpans.removeIf(span -> span.getBelow() <= checkpoint.getReplayFrom(span.getPartition()));
         checkpoint.clearLateSpans().addAllLateSpans(lateSpans);
+    }
+
+    private void mergeSpans(LateRows rows) {
+        rows.mergeIfLarge(closed);
+        spansAfterMerge = Math.min(spansAfterMerge, lateSpans.size());
+        if (lateSpans.size() - spansAfterMerge <= Math.max(newSpansMax, spansAfterMerge / 8)) return;
+        List<LateSpan> byKey = rows.spansByKey(closed);
+        if (byKey.size() < lateSpans.size()) {
+            lateSpans.clear();
+            lateSpans.addAll(byKey);
+        }
+        spansAfterMerge = lateSpans.size();
     }
 
     /** A late row that a replay took into a session could join that to one which is already written. */

@@ -42,6 +42,7 @@ final class Admission {
             "akkord_rounded",
             "akkord_long_number",
             "pg_count_rounded",
+            "pg_to_json",
             "pg_count_long_numbers",
             "current_query");
 
@@ -82,7 +83,8 @@ final class Admission {
             if (table.has("function") && !TABLE_FUNCTIONS.contains(function) && !WindowCall.isWindow(table))
                 throw new SqlFailure(
                                 SqlState.INSUFFICIENT_PRIVILEGE,
-                                "the table function \"" + function + "\" is not available")
+                                "the table function \"" + function.replace("pg_regexp", "regexp")
+                                        + "\" is not available")
                         .withHint(
                                 "There are generate_series, range, unnest, json_each, json_tree, json_array_elements, tumble, hop and session.");
             // The arguments are evaluated apart from the statement, where the name of a WITH query would mean a table

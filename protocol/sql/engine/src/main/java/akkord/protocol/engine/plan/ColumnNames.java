@@ -4,6 +4,9 @@ import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.plan.JsonArithmetic.Representation;
+import akkord.protocol.engine.plan.JsonbValues.Kind;
+import akkord.protocol.engine.plan.JsonbValues.Value;
+import akkord.protocol.engine.topic.FieldType;
 import akkord.protocol.engine.topic.RecordColumn;
 import akkord.protocol.engine.topic.TopicTable;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,8 +23,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Follows each column reference through subqueries to its topic's field, for two things that DuckDB cannot know: which of several
- * fields that differ only in case is meant, and which values are JSON numbers, whose arithmetic must not depend on their column's type.
+ * Follows each column reference through subqueries to its topic's field, for three things that DuckDB cannot know: which of several
+ * fields that differ only in case is meant, which values are JSON numbers, whose arithmetic must not depend on their column's type, and which
+ * are {@code jsonb}.
  */
 final class ColumnNames {
     /** The functions whose result is a JSON number if an argument is one. */
@@ -74,15 +78,16 @@ final class ColumnNames {
      * @param column the name by which DuckDB knows it
      * @param element describes the elements of an array of JSON numbers
      */
-    private record Column(
+    record Column(
             String table,
             String name,
             String column,
             boolean isJsonNumber,
             Representation representation,
-            Optional<Column> element) {
+            Optional<Column> element,
+            Value jsonb) {
         Column(String table, String name, String column, boolean isJsonNumber, Representation representation) {
-            this(table, name, column, isJsonNumber, representation, Optional.empty());
+            this(table, name, column, isJsonNumber, representation, Optional.empty(), Value.OTHER);
         }
 
         /** Describes a column that has the values of both. */
@@ -93,11 +98,16 @@ final class ColumnNames {
                     column,
                     isJsonNumber || other.isJsonNumber,
                     representation.and(other.representation),
-                    Stream.concat(element.stream(), other.element.stream()).reduce(Column::and));
+                    Stream.concat(element.stream(), other.element.stream()).reduce(Column::and),
+                    jsonb.and(other.jsonb));
         }
 
         Column named(String newTable, String newName, String newColumn) {
-            return new Column(newTable, newName, newColumn, isJsonNumber, representation, element);
+            return new Column(newTable, newName, newColumn, isJsonNumber, representation, element, jsonb);
+        }
+
+        Column with(Value newJsonb) {
+            return new Column(table, name, column, isJsonNumber, representation, element, newJsonb);
         }
 
         static Column unknown(String table, String name) {
@@ -105,7 +115,7 @@ final class ColumnNames {
         }
 
         Column withUnknownType() {
-            return new Column(table, name, column, isJsonNumber, Representation.OTHER);
+            return new Column(table, name, column, isJsonNumber, Representation.OTHER).with(jsonb);
         }
     }
 
@@ -115,15 +125,27 @@ final class ColumnNames {
 
     private final Map<JsonNode, Column> elements = new java.util.IdentityHashMap<>();
     private final JsonArithmetic arithmetic;
-    private final boolean computesDecimals;
-    private final boolean keepsFractions;
+    private final JsonbValues jsonb;
+    private final JsonbClauses clauses;
+    private final Rules rules;
+    /** The right sides of USING, which a star leaves out. */
+    private final Set<Column> merged = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
+
+    private final Map<JsonNode, List<Column>> subqueries = new java.util.IdentityHashMap<>();
     private boolean hasDivision;
 
-    private ColumnNames(
-            DuckSession duck, Map<JsonNode, TopicTable> topics, boolean keepsFractions, boolean computesDecimals) {
+    /**
+     * @param keepsFractions false divides a column of whole numbers as integers
+     * @param computesDecimals false leaves other arithmetic to the column's type
+     * @param exactNames these find only a field of the same case
+     */
+    record Rules(boolean keepsFractions, boolean computesDecimals, boolean isLive, Set<String> exactNames) {}
+
+    private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics, Rules rules) {
         arithmetic = new JsonArithmetic(duck);
-        this.computesDecimals = computesDecimals;
-        this.keepsFractions = keepsFractions;
+        jsonb = new JsonbValues(duck);
+        clauses = new JsonbClauses(duck, jsonb, rules.isLive());
+        this.rules = rules;
         this.duck = duck;
         this.topics = topics;
     }
@@ -132,19 +154,14 @@ final class ColumnNames {
      * Rewrites the query.
      *
      * @param topics by the identity of their {@link TableReference#node}, which is not yet replaced
-     * @param keepsFractions false divides a column of whole numbers as integers
-     * @param computesDecimals false leaves other arithmetic to the column's type
      */
-    static Findings resolve(
-            DuckSession duck,
-            ObjectNode query,
-            Map<JsonNode, TopicTable> topics,
-            boolean keepsFractions,
-            boolean computesDecimals) {
-        ColumnNames names = new ColumnNames(duck, topics, keepsFractions, computesDecimals);
+    static Findings resolve(DuckSession duck, ObjectNode query, Map<JsonNode, TopicTable> topics, Rules rules) {
+        ColumnNames names = new ColumnNames(duck, topics, rules);
         if (!topics.isEmpty()
-                || Trees.any(query, node -> Trees.functionName(node).matches("//?|div|avg")))
-            names.query(query, List.of(), Map.of());
+                || Trees.any(
+                        query,
+                        node -> Trees.functionName(node).matches("//?|div|avg|round|.*_cont")
+                                || JsonbValues.makesJsonb(node))) names.query(query, List.of(), Map.of());
         return new Findings(names.hasDivision, names.arithmetic.mayBeBinary(), names.arithmetic.hasUntypedQuotient());
     }
 
@@ -158,7 +175,8 @@ final class ColumnNames {
                 name,
                 jsonNumbers.contains(expression),
                 arithmetic.of(expression),
-                Optional.ofNullable(elements.get(expression)));
+                Optional.ofNullable(elements.get(expression)),
+                jsonb.valueOf(expression));
     }
 
     private void assign(JsonNode expression, Column value) {
@@ -169,7 +187,7 @@ final class ColumnNames {
 
     /** Follows JSON numbers into arrays and out of them. */
     private void followArrays(JsonNode node) {
-        String function = node.has("function_name") ? Trees.functionName(node) : Trees.type(node);
+        String function = Trees.operation(node);
         List<Column> operands = new ArrayList<>();
         node.path("children").forEach(child -> operands.add(valueOf(child, "")));
         operands(node).stream().filter(elements::containsKey).forEach(array -> operands.add(valueOf(array, "")));
@@ -193,8 +211,13 @@ final class ColumnNames {
                 // A quoted number alone in a column is a text.
                 if (row.get(i).at("/value/value").isTextual()) value = value.withUnknownType();
                 if (i == columns.size()) columns.add(value);
-                else columns.set(i, columns.get(i).and(value));
+                else columns.set(i, columns.get(i).and(value.with(Value.OTHER)));
             }
+        for (int i = 0; i < columns.size(); i++) {
+            List<JsonNode> cells = new ArrayList<>();
+            for (JsonNode row : rows) if (row.has(i)) cells.add(row.get(i));
+            columns.set(i, columns.get(i).with(new Value(jsonb.unify(cells), cells)));
+        }
         return columns;
     }
 
@@ -214,12 +237,17 @@ final class ColumnNames {
             Optional<Column> source = find(item, scopes);
             expression(item, scopes, ctes);
             if (Trees.is(item, "STAR")) result.addAll(star(item, from));
-            else result.add(alias.isEmpty() && source.isPresent() ? source.get() : valueOf(item, alias));
+            else
+                result.add(
+                        alias.isEmpty() && source.isPresent()
+                                ? source.get().with(jsonb.valueOf(item))
+                                : valueOf(item, alias));
         }
         for (var clause : query.properties())
             if (!Set.of("cte_map", "from_table", "select_list", "modifiers").contains(clause.getKey()))
                 expression(clause.getValue(), scopes, ctes);
         modifier(query.path("modifiers"), result, scopes, ctes);
+        clauses.select(query, from, result);
         return result;
     }
 
@@ -230,7 +258,7 @@ final class ColumnNames {
         else for (JsonNode child : node) modifier(child, result, scopes, ctes);
     }
 
-    private static List<Column> star(JsonNode star, List<Column> from) {
+    private List<Column> star(JsonNode star, List<Column> from) {
         String table = star.path("relation_name").asText();
         List<String> excluded = new ArrayList<>();
         Trees.texts(star.path("exclude_list"), excluded);
@@ -238,7 +266,7 @@ final class ColumnNames {
                 && star.path("rename_list").isEmpty()
                 && !star.path("columns").asBoolean();
         return from.stream()
-                .filter(column -> table.isEmpty() || table.equalsIgnoreCase(column.table()))
+                .filter(column -> table.isEmpty() ? !merged.contains(column) : table.equalsIgnoreCase(column.table()))
                 .filter(column -> excluded.stream().noneMatch(column.column()::equalsIgnoreCase))
                 .map(column -> keepsTypes ? column : column.withUnknownType())
                 .toList();
@@ -249,9 +277,22 @@ final class ColumnNames {
         for (JsonNode branch : Trees.branches(query)) {
             List<Column> columns = query(branch, outer, ctes);
             if (result.isEmpty()) result.addAll(columns);
-            for (int i = 0; i < Math.min(columns.size(), result.size()); i++)
-                result.set(i, result.get(i).and(columns.get(i)));
+            else
+                for (int i = 0; i < Math.min(columns.size(), result.size()); i++)
+                    result.set(i, result.get(i).and(columns.get(i)));
+            // The recursive branch may widen the type of a number, but not change jsonb.
+            if (query.has("cte_name"))
+                ctes.put(
+                        query.path("cte_name").asText().toLowerCase(Locale.ROOT),
+                        renamed(
+                                result.stream()
+                                        .map(column -> Column.unknown("", column.column())
+                                                .with(column.jsonb()))
+                                        .toList(),
+                                "",
+                                query.path("aliases")));
         }
+        clauses.setOperation((ObjectNode) query, result);
         return result;
     }
 
@@ -259,7 +300,9 @@ final class ColumnNames {
         List<Column> columns = new ArrayList<>();
         if (Trees.type(table).equals("JOIN")) {
             columns.addAll(from(table.path("left"), outer, ctes));
-            columns.addAll(from(table.path("right"), within(List.copyOf(columns), outer), ctes));
+            List<Column> right = from(table.path("right"), within(List.copyOf(columns), outer), ctes);
+            joinByName(table, columns, right);
+            columns.addAll(right);
             expression(table.path("condition"), within(columns, outer), ctes);
             return columns;
         }
@@ -269,33 +312,43 @@ final class ColumnNames {
         if (topic != null) {
             name = topic.topic().substring(topic.topic().lastIndexOf('.') + 1);
             for (RecordColumn column : RecordColumn.values())
-                columns.add(new Column(
-                        "",
-                        column.columnName(),
-                        column.columnName(),
-                        false,
-                        column == RecordColumn.PARTITION || column == RecordColumn.OFFSET
-                                ? Representation.EXACT
-                                : Representation.OTHER));
+                if (column != RecordColumn.TOMBSTONE)
+                    columns.add(new Column(
+                            "",
+                            column.columnName(),
+                            column.columnName(),
+                            false,
+                            column == RecordColumn.PARTITION || column == RecordColumn.OFFSET
+                                    ? Representation.EXACT
+                                    : Representation.OTHER));
             int at = 0;
             for (TopicTable.Field field : topic.fields())
                 columns.add(
                         at++,
                         new Column(
-                                "",
-                                RecordColumn.isNamed(field.name()) ? field.column() : field.name(),
-                                field.column(),
-                                field.isJsonNumber(),
-                                Representation.of(field)));
+                                        "",
+                                        RecordColumn.isNamed(field.name()) ? field.column() : field.name(),
+                                        field.column(),
+                                        field.isJsonNumber(),
+                                        Representation.of(field))
+                                .with(new Value(
+                                        field.type().kind() == FieldType.Kind.JSONB ? Kind.JSONB : Kind.OTHER,
+                                        List.of())));
+            if (WindowCall.isWindow(table))
+                columns.addAll(List.of(Column.unknown("", "window_start"), Column.unknown("", "window_end")));
         } else if (table.has("subquery")) columns = query(table.at("/subquery/node"), outer, ctes);
         else if (table.has("values")) columns = values(table.path("values"), outer, ctes);
         else if (Trees.functionName(table.path("function")).equals("unnest")) {
             expression(table.path("function"), outer, ctes);
-            return renamed(List.of(valueOf(table.path("function"), "unnest")), alias, table.path("column_name_alias"));
+            Column element = valueOf(table.path("function"), "unnest")
+                    .with(new Value(jsonb.of(table.path("function")), List.of()));
+            return renamed(List.of(element), alias, table.path("column_name_alias"));
         } else if (Trees.functionName(table.path("function")).matches(".*json_(each|tree)"))
             columns = Stream.of("key", "value", "type", "atom", "id", "parent", "fullkey", "path")
                     .map(column -> Column.unknown("", column))
                     .toList();
+        else if (table.has("function"))
+            columns = List.of(Column.unknown("", Trees.functionName(table.path("function"))));
         else columns = ctes.getOrDefault(name.toLowerCase(Locale.ROOT), List.of());
         columns = renamed(columns, alias.isEmpty() ? name : alias, table.path("column_name_alias"));
         int argument = 0;
@@ -303,13 +356,34 @@ final class ColumnNames {
         for (JsonNode child : table.at("/function/children"))
             if (topic == null || argument++ > 0)
                 expression(child, topic == null ? outer : within(columns, outer), ctes);
+        // The keys of a session follow its topic, time and gap.
+        for (int key = 3; key < argument; key++) jsonb.sortBy(table.at("/function/children/" + key));
         return columns;
+    }
+
+    /** Handles USING and NATURAL. */
+    private void joinByName(JsonNode join, List<Column> left, List<Column> right) {
+        List<String> names = new ArrayList<>();
+        Trees.texts(join.path("using_columns"), names);
+        boolean isNatural = join.path("ref_type").asText().equals("NATURAL");
+        for (Column column : right) {
+            if (!isNatural && names.stream().noneMatch(column.column()::equalsIgnoreCase)) continue;
+            for (Column other : left)
+                if (other.column().equalsIgnoreCase(column.column())) {
+                    merged.add(column);
+                    clauses.match(other.jsonb().and(column.jsonb()));
+                }
+        }
     }
 
     private void expression(JsonNode node, List<List<Column>> scopes, Map<String, List<Column>> ctes) {
         if (Trees.isQuery(node)) {
             List<Column> columns = query(node, scopes, ctes);
-            if (columns.size() == 1) assign(node, columns.get(0));
+            subqueries.put(node, columns);
+            if (columns.size() == 1) {
+                assign(node, columns.get(0));
+                jsonb.set(node, columns.get(0).jsonb().kind());
+            }
             if (columns.stream().anyMatch(Column::isJsonNumber)) jsonNumbers.add(node);
             return;
         }
@@ -327,6 +401,7 @@ final class ColumnNames {
         for (JsonNode child : node) expression(child, scopes, ctes);
         if (!(node instanceof ObjectNode expression) || !node.has("class")) return;
         Optional<Column> column = find(node, scopes);
+        column.ifPresent(found -> checkCase(node, found, scopes));
         if (column.isPresent() && !column.get().column().equalsIgnoreCase(Trees.columnName(node)))
             expression
                     .withArrayProperty("column_names")
@@ -335,13 +410,43 @@ final class ColumnNames {
                 || operands(node).stream().anyMatch(jsonNumbers::contains)) jsonNumbers.add(node);
         column.ifPresent(found -> assign(node, found));
         followArrays(node);
-        if (computesDecimals) arithmetic.rewrite(expression);
+        followJsonb(expression, column, scopes);
+        if (rules.computesDecimals()) arithmetic.rewrite(expression);
         if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node))) {
             hasDivision = true;
-            if (keepsFractions) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
+            if (rules.keepsFractions()) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
         }
-        if (Trees.functionName(node).equals(TreeDialect.TEXT) && jsonNumbers.contains(node.at("/children/0")))
-            expression.put("function_name", "pg_json_number_text");
+        if (List.of(TreeDialect.TEXT, TreeDialect.OUTPUT).contains(Trees.functionName(node))
+                && jsonNumbers.contains(node.at("/children/0"))) expression.put("function_name", "pg_json_number_text");
+    }
+
+    /** Refuses a quoted name that has found a field of another case. */
+    private void checkCase(JsonNode reference, Column found, List<List<Column>> scopes) {
+        String name =
+                Trees.columnPath(reference).get(Trees.columnPath(reference).size() - 1);
+        if (rules.exactNames().contains(name)
+                && scopes.stream()
+                        .flatMap(List::stream)
+                        .noneMatch(column ->
+                                column.name().equals(name) || column.column().equals(name))
+                && topics.values().stream()
+                        .flatMap(topic -> topic.fields().stream())
+                        .anyMatch(field -> field.name().equals(found.name())))
+            throw DuckSession.Failed.missingColumn(name);
+    }
+
+    private void followJsonb(ObjectNode node, Optional<Column> column, List<List<Column>> scopes) {
+        int position = Trees.is(node, "POSITIONAL_REFERENCE") && !scopes.isEmpty()
+                ? node.path("index").asInt()
+                : 0;
+        if (position > 0 && position <= scopes.get(0).size())
+            jsonb.set(node, scopes.get(0).get(position - 1).jsonb().kind());
+        column.ifPresent(found -> jsonb.set(node, found.jsonb().kind()));
+        if (node.path("subquery_type").asText().equals("ANY"))
+            clauses.compareWithSubquery(node, subqueries.getOrDefault(node.at("/subquery/node"), List.of()));
+        jsonb.rewrite(node);
+        if (node.path("distinct").asBoolean())
+            node.path("children").forEach(argument -> clauses.match(jsonb.valueOf(argument)));
     }
 
     /** The parts from which an expression takes its type. */

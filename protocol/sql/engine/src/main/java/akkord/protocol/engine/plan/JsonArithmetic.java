@@ -30,19 +30,25 @@ public final class JsonArithmetic {
         /** A double that holds a quotient or an average which is numeric in PostgreSQL. */
         QUOTIENT,
         /** A floating-point number in any case, such as a quotient of JSON numbers, or not known to be a number. */
-        OTHER;
+        OTHER,
+        /** Known to be a floating-point number in PostgreSQL too. */
+        FLOAT;
 
         static Representation of(TopicTable.Field field) {
             return switch (field.type().kind()) {
                 case INTEGER -> field.isInferred() ? JSON_EXACT : EXACT;
                 case DECIMAL -> field.isInferred() ? JSON_DECIMAL : NUMERIC;
-                case DOUBLE -> field.isInferred() ? JSON_DOUBLE : OTHER;
+                case DOUBLE -> field.isInferred() ? JSON_DOUBLE : FLOAT;
                 default -> OTHER;
             };
         }
 
         boolean isDecimalInDouble() {
             return this == JSON_DOUBLE || this == QUOTIENT;
+        }
+
+        boolean isLeftToDuckDb() {
+            return this == OTHER || this == FLOAT;
         }
 
         boolean isNumeric() {
@@ -122,13 +128,21 @@ public final class JsonArithmetic {
                 && of(expression.at("/children/0")) == Representation.JSON_DOUBLE;
         if (COMPUTES.matcher(function).matches())
             for (JsonNode operand : expression.path("children"))
-                computesWithUnknown |= of(operand) == Representation.OTHER;
+                computesWithUnknown |= of(operand).isLeftToDuckDb();
         boolean isRemainder = Set.of("%", "mod").contains(function);
         if (of(expression) == Representation.JSON_DECIMAL) alignScales(alternatives(expression));
         if (Trees.is(expression, "CAST")) rewriteCast(expression);
         else if (Set.of("sum", "avg", "mean").contains(function)) rewriteAggregate(expression, function);
         else if (function.matches("//?|div") && expression.path("children").size() == 2)
             rewriteDivision(expression, function.equals("div"));
+        else if (function.matches("(percentile|quantile)_cont"))
+            interpolateAsDoubles(expression.at("/order_bys/orders/0/expression"));
+        // PostgreSQL rounds the half of a floating-point number to the even neighbour.
+        else if (function.equals("round")
+                && of(expression) == Representation.FLOAT
+                && expression.path("children").size() == 1
+                && !Trees.any(expression, part -> Trees.functionName(part).equals("random")))
+            TreeDialect.call(expression, "pg_round_float");
         else if (TAKES_DOUBLES.matcher(function).matches())
             expression.path("children").forEach(this::toDouble);
         else if ((of(expression).isDecimalInDouble() || (isRemainder && of(expression) == Representation.JSON_DECIMAL))
@@ -141,9 +155,15 @@ public final class JsonArithmetic {
         }
     }
 
+    /** DuckDB would cut a value between two decimals to their scale. */
+    private void interpolateAsDoubles(JsonNode value) {
+        if (of(value) == Representation.NUMERIC || of(value) == Representation.JSON_DECIMAL)
+            TreeDialect.wrap(duck, (ObjectNode) value, NEAREST_DOUBLE);
+    }
+
     private void rewriteDivision(ObjectNode call, boolean isDiv) {
         Representation operands = of(call.at("/children/0")).and(of(call.at("/children/1")));
-        if (operands == Representation.EXACT || operands == Representation.OTHER) hasUntypedQuotient = true;
+        if (operands == Representation.EXACT || operands.isLeftToDuckDb()) hasUntypedQuotient = true;
         else if (isDiv || operands.isNumeric()) {
             String start = isDiv ? DIV + "(a, b, 'div', " : OPERATION + "(a, b, '/', ";
             replaceCall(call, duck.parseExpression(start + duck.inexactCounter() + ")"));
@@ -152,7 +172,7 @@ public final class JsonArithmetic {
         }
         for (JsonNode operand : call.path("children"))
             if (of(operand) == Representation.JSON_DECIMAL
-                    || (of(operand) == Representation.NUMERIC && operands != Representation.OTHER)) {
+                    || (of(operand) == Representation.NUMERIC && !operands.isLeftToDuckDb())) {
                 TreeDialect.wrap(duck, (ObjectNode) operand, CHECKED_DOUBLE);
                 operand.withArrayProperty("children").add(duck.parseExpression(duck.inexactCounter()));
             }
@@ -162,8 +182,8 @@ public final class JsonArithmetic {
         Representation addends = of(call.at("/children/0"));
         boolean isAverage = !function.equals("sum");
         boolean isNumeric = addends == Representation.EXACT || addends.isNumeric();
-        hasUntypedQuotient |= isAverage && addends == Representation.OTHER;
-        if (addends == Representation.OTHER || call.path("children").size() != 1) return;
+        hasUntypedQuotient |= isAverage && addends.isLeftToDuckDb();
+        if (addends.isLeftToDuckDb() || call.path("children").size() != 1) return;
         // The call is copied, which would hide a subquery's tables from the planner, and draw random numbers twice.
         if (Trees.any(
                 call, part -> Trees.isQuery(part) || Trees.functionName(part).matches("random|.*uuid.*"))) {
@@ -234,6 +254,7 @@ public final class JsonArithmetic {
 
     private Representation infer(JsonNode node) {
         String function = Trees.functionName(node);
+        if (isFloat(node)) return Representation.FLOAT;
         if (ImplicitRounding.isDecimal(node.path("cast_type")) || ImplicitRounding.isDecimal(node.at("/value/type")))
             return Representation.NUMERIC;
         if (isExact(node.at("/cast_type/id").asText())
@@ -246,6 +267,15 @@ public final class JsonArithmetic {
         List<JsonNode> operands = alternatives(node);
         if (OPERATIONS.matcher(function).matches()) node.path("children").forEach(operands::add);
         return operands.stream().map(this::of).reduce(Representation::and).orElse(Representation.OTHER);
+    }
+
+    private boolean isFloat(JsonNode node) {
+        String function = Trees.functionName(node);
+        if (Set.of("DOUBLE", "FLOAT").contains(node.at("/cast_type/id").asText()) || function.endsWith("ile_cont"))
+            return true;
+        return of(node.at("/children/0")).and(of(node.at("/children/1"))) == Representation.FLOAT
+                && (function.matches("//?|avg")
+                        || TAKES_DOUBLES.matcher(function).matches());
     }
 
     /** Returns the operands of which the expression chooses one. */

@@ -2,7 +2,6 @@ package akkord.protocol.engine.plan;
 
 import akkord.protocol.engine.catalog.Catalog;
 import akkord.protocol.engine.dialect.ErrorDialect;
-import akkord.protocol.engine.dialect.JsonbDialect;
 import akkord.protocol.engine.dialect.Shorthands;
 import akkord.protocol.engine.dialect.TokenDialect;
 import akkord.protocol.engine.dialect.TreeDialect;
@@ -16,6 +15,7 @@ import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.engine.topic.Topics;
+import akkord.protocol.grpc.engine.EngineSetup;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlRequest;
@@ -23,19 +23,18 @@ import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import akkord.protocol.sql.SqlType;
+import akkord.protocol.sql.Token;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Plans one statement. */
 public final class Planner {
@@ -48,8 +47,14 @@ public final class Planner {
     private final ErrorDialect errors;
     private final Views views;
     private final String definedView;
-    private final boolean keepsOldResults;
-    private final Set<String> differences = new LinkedHashSet<>();
+    /** Whether the statement has the dialect of 0.3.0. */
+    private final boolean isLegacy;
+
+    private final boolean isLive;
+    /** The names that the statement and its views have in quotes, and those without. */
+    private final Set<String> quotedNames = new HashSet<>();
+
+    private final Set<String> bareNames = new HashSet<>();
     private boolean needsIntegers;
     private boolean hasDivision;
     private boolean hasDecimals;
@@ -58,15 +63,19 @@ public final class Planner {
     private boolean mayDivideDecimals;
     private boolean dividesAsDoubles;
 
-    public Planner(DuckSession duck, Topics topics, RunStatement statement, String version) {
+    public Planner(DuckSession duck, Topics topics, RunStatement statement, EngineSetup setup) {
         this.duck = duck;
         this.topics = topics;
         request = statement.getRequest();
         catalog = new Catalog(duck, topics, statement.getUser(), this::viewColumns);
         views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint());
         definedView = statement.getDefinesView();
-        keepsOldResults = statement.getTarget().getKeepsOldResults();
-        dialect = new TreeDialect(duck, statement.getUser(), version, keepsOldResults);
+        isLive = statement.hasLive();
+        isLegacy = statement.hasTarget()
+                ? statement.getTarget().getKeepsOldResults()
+                        || statement.getTarget().getHasLegacyDialect()
+                : setup.getLegacyDialect();
+        dialect = new TreeDialect(duck, statement.getUser(), setup.getVersion(), isLegacy);
         errors = new ErrorDialect(request.getStatement());
     }
 
@@ -115,20 +124,21 @@ public final class Planner {
 
     private ObjectNode parse(String statement) {
         return views.expand(
-                translate(request.toBuilder().setStatement(statement).build(), false), "");
+                translate(request.toBuilder().setStatement(statement).build()), "");
     }
 
     private ObjectNode parseView(String text) {
-        return translate(SqlRequest.newBuilder().setStatement(text).build(), true);
+        return translate(SqlRequest.newBuilder().setStatement(text).build());
     }
 
-    private ObjectNode translate(SqlRequest select, boolean isView) {
+    private ObjectNode translate(SqlRequest select) {
         Admission.checkStart(select.getStatement());
-        ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid));
+        ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid, isLegacy));
         dialect.selectFromScalars(query);
         Admission.check(query);
-        differences.addAll(TokenDialect.notices(select.getStatement()));
-        dialect.translate(query, isView, differences::add);
+        for (Token token : Lexer.tokens(select.getStatement()))
+            if (token.isName()) (token.kind() == Token.Kind.QUOTED_NAME ? quotedNames : bareNames).add(token.name());
+        dialect.translate(query);
         return query;
     }
 
@@ -152,8 +162,15 @@ public final class Planner {
 
     /** Makes the query's column references name their topics' fields. */
     public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) {
-        ColumnNames.Findings found =
-                ColumnNames.resolve(duck, query, tables, !keepsOldResults && !needsIntegers, !keepsOldResults);
+        ColumnNames.Findings found = ColumnNames.resolve(
+                duck,
+                query,
+                tables,
+                new ColumnNames.Rules(
+                        !isLegacy && !needsIntegers,
+                        !isLegacy,
+                        isLive,
+                        isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames)));
         hasDivision = found.hasDivision();
         mayBeBinary = found.mayBeBinary();
         hasDecimals = Trees.any(query, ImplicitRounding::isDecimal)
@@ -164,12 +181,6 @@ public final class Planner {
         mayDivideDecimals = found.hasUntypedQuotient()
                 && (hasDecimals
                         || Trees.any(query, node -> Trees.functionName(node).matches("sum|avg")));
-        Set<String> jsonColumns = tables.values().stream()
-                .flatMap(table -> table.fields().stream())
-                .filter(field -> field.type().kind() == FieldType.Kind.JSON && !field.isInferred())
-                .map(field -> field.column().toLowerCase(Locale.ROOT))
-                .collect(Collectors.toSet());
-        if (JsonbDialect.compares(query, jsonColumns)) differences.add(JsonbDialect.NOTICE);
     }
 
     /** Returns the columns of the query that was last resolved, and checks its casts for {@link #notices}. */
@@ -184,8 +195,7 @@ public final class Planner {
     /** Returns the warnings about how the statement has read its topics so far. */
     public List<SqlNotice> notices() {
         List<SqlNotice> notices = new ArrayList<>(topics.notices());
-        for (String difference : differences)
-            notices.add(SqlNotice.newBuilder().setMessage(difference).build());
+
         if (hasLookalikes(request.getStatement()))
             notices.add(SqlNotice.newBuilder()
                     .setMessage(

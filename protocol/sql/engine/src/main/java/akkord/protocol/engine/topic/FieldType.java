@@ -25,6 +25,8 @@ public record FieldType(Kind kind, String sql, int scale) {
     static final FieldType TEXT = new FieldType(Kind.TEXT, "VARCHAR", 0);
     static final FieldType JSON = new FieldType(Kind.JSON, "JSON", 0);
 
+    static final FieldType JSONB = new FieldType(Kind.JSONB, "JSON", 0);
+
     /** By the name of a schema's {@code Field.Kind}. DuckDB converts the text. */
     static final Map<String, FieldType> STRINGS = Map.of(
             "BYTES", formatted("BLOB"),
@@ -47,7 +49,8 @@ public record FieldType(Kind kind, String sql, int scale) {
         DECIMAL(DuckDBColumnType.VARCHAR),
         TEXT(DuckDBColumnType.VARCHAR),
         FORMATTED(DuckDBColumnType.VARCHAR),
-        JSON(DuckDBColumnType.VARCHAR);
+        JSON(DuckDBColumnType.VARCHAR),
+        JSONB(DuckDBColumnType.VARCHAR);
 
         final DuckDBColumnType vector;
 
@@ -72,7 +75,7 @@ public record FieldType(Kind kind, String sql, int scale) {
             case INT2, INT4, INT8 -> BIGINT;
             case FLOAT4, FLOAT8 -> DOUBLE;
             case NUMERIC -> decimal(column.scale());
-            case JSON -> JSON;
+            case JSON -> column.isJsonb() ? JSONB : JSON;
             case BYTEA -> formatted("BLOB");
             case TIMESTAMPTZ -> formatted("TIMESTAMP WITH TIME ZONE");
             case UUID, DATE, TIME, TIMESTAMP -> formatted(column.type().name());
@@ -115,6 +118,7 @@ public record FieldType(Kind kind, String sql, int scale) {
     }
 
     String expression(String source) {
+        if (kind == Kind.JSONB) return "pg_jsonb(" + source + ")";
         if (sql.equals("BLOB")) return "from_base64(" + source + ")";
         return (kind == Kind.FORMATTED ? "TRY_CAST(" : "CAST(") + source + " AS " + sql + ")";
     }

@@ -71,7 +71,7 @@ final class FieldVector {
                                 : value.getText().getBytes(UTF_8));
                 yield token == JsonToken.VALUE_STRING;
             }
-            case JSON -> set(row, raw(value, json));
+            case JSON, JSONB -> set(row, raw(value, json));
         };
     }
 

@@ -65,6 +65,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                 .setOptions(LiveStatement.usual(context.settings().live().lateness(), true))
                 .setOutputTopic(statement.topic())
                 .setHasLevelFiveResults(context.metadata().image().allows(Feature.SQL_TABLES))
+                .setHasLegacyDialect(context.settings().legacyDialect())
                 .setOwner(owner.principal())
                 .setOwnerGroups(StoredGroups.of(owner.groups()))
                 .setOwnerGroupsMs(System.currentTimeMillis())
@@ -105,7 +106,10 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                 .setOwnerHasPassword(context.hasPassword(caller.caller()))
                 .setOwnerAddress(ByteString.copyFrom(caller.caller().address().getAddress()));
         boolean keepsText = statement.select().isBlank();
-        if (!keepsText) definition.setHasLevelFiveResults(true);
+        if (!keepsText)
+            definition
+                    .setHasLevelFiveResults(true)
+                    .setHasLegacyDialect(context.settings().legacyDialect());
         LiveCheckpoint start =
                 check(name, definition, statement.options(), keepsText ? before.getSelect() : statement.select());
         boolean goesOn = !statement.options().containsKey("start");

@@ -34,6 +34,7 @@ record LiveTopics(LiveContext context) {
                 .setName(name)
                 .setKeyColumn(definition.getKeyColumn())
                 .setKeepsOldResults(!definition.getHasLevelFiveResults())
+                .setHasLegacyDialect(definition.getHasLegacyDialect())
                 .setStateTopic(definition.getStateTopic());
         TargetTopic.Builder results = describe(definition.getOutputTopic());
         if (definition.getUsesSchema() && results.getValues() == Encoding.PLAIN) results.setValues(Encoding.SCHEMA);

@@ -1,0 +1,205 @@
+package akkord.protocol.engine.plan;
+
+import akkord.protocol.engine.dialect.TreeDialect;
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.JsonbKeys;
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.plan.ColumnNames.Column;
+import akkord.protocol.engine.plan.JsonbValues.Kind;
+import akkord.protocol.engine.plan.JsonbValues.Value;
+import akkord.protocol.sql.Lexer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Rewrites the clauses that sort, group or match {@link JsonbValues}. A clause that returns its keys, such as GROUP BY, cannot use sort keys. It
+ * compares texts, which {@link JsonbKeys} checks. A live query would forget that check at a restart, so it drops the trailing zeros of its keys.
+ */
+final class JsonbClauses {
+    private final DuckSession duck;
+    private final JsonbValues values;
+    private final boolean isLive;
+    private final Supplier<String> check;
+    private final Set<JsonNode> items = Collections.newSetFromMap(new IdentityHashMap<>());
+    private int places;
+
+    JsonbClauses(DuckSession duck, JsonbValues values, boolean isLive) {
+        this.duck = duck;
+        this.values = values;
+        this.isLive = isLive;
+        check = Suppliers.memoize(() -> JsonbKeys.open(duck));
+    }
+
+    void select(JsonNode select, List<Column> from, List<Column> result) {
+        select.path("select_list").forEach(items::add);
+        for (ObjectNode key : sortKeys(select)) {
+            Optional<Column> named = named(key, result);
+            if (named.isPresent() && named.get().jsonb().kind() != Kind.OTHER) {
+                Trees.replace(key, expressionOf(named.get(), from));
+                values.set(key, named.get().jsonb().kind());
+            }
+            values.sortBy(key);
+        }
+        for (JsonNode key : select.path("group_expressions")) {
+            boolean isInput = from.stream().anyMatch(column -> column.column().equalsIgnoreCase(Trees.columnName(key)));
+            Value group =
+                    named(key, isInput ? List.of() : result).map(Column::jsonb).orElse(values.valueOf(key));
+            if (group.kind() != Kind.OTHER) groupBy(select, group, isInput ? named(key, from) : Optional.empty());
+        }
+        boolean isDistinct = select.path("aggregate_handling").asText().equals("FORCE_AGGREGATES");
+        for (JsonNode modifier : select.path("modifiers"))
+            isDistinct |= Trees.type(modifier).equals("DISTINCT_MODIFIER")
+                    && modifier.path("distinct_on_targets").isEmpty();
+        if (isDistinct) result.forEach(column -> match(column.jsonb()));
+    }
+
+    /** DuckDB requires the same expression in GROUP BY and wherever the SELECT uses the key. */
+    private void groupBy(JsonNode select, Value key, Optional<Column> input) {
+        List<JsonNode> uses = new ArrayList<>();
+        for (JsonNode source : key.sources())
+            for (String clause : List.of("select_list", "group_expressions", "having", "qualify", "modifiers"))
+                findUses(select.path(clause), source, uses);
+        // A star or a subquery may use the column where it cannot be rewritten.
+        boolean hasHiddenUses =
+                Trees.any(select.path("select_list"), node -> Trees.is(node, "STAR") || Trees.isQuery(node));
+        Optional<Value> source = input.map(Column::jsonb)
+                .filter(column -> hasHiddenUses && !column.sources().isEmpty());
+        match(source.orElse(uses.isEmpty() ? key : new Value(key.kind(), uses)));
+    }
+
+    private void findUses(JsonNode node, JsonNode key, List<JsonNode> uses) {
+        if (Trees.isSame(key, node)) uses.add(node);
+        else if (!Trees.isQuery(node)) node.forEach(child -> findUses(child, key, uses));
+    }
+
+    void setOperation(ObjectNode query, List<Column> result) {
+        boolean keepsAll = query.path("union_all").asBoolean()
+                || (query.path("setop_all").asBoolean()
+                        && query.path("setop_type").asText().startsWith("UNION"));
+        for (Column column : result) {
+            unify(column.jsonb());
+            if (!keepsAll) match(column.jsonb());
+        }
+        List<ObjectNode> keys = sortKeys(query);
+        keys.removeIf(key -> named(key, result)
+                .filter(column -> column.jsonb().kind() != Kind.OTHER)
+                .isEmpty());
+        if (keys.isEmpty()) return;
+        for (ObjectNode key : keys) {
+            Column column = named(key, result).orElseThrow();
+            Trees.replace(key, duck.parseExpression("#" + (result.indexOf(column) + 1)));
+            values.set(key, column.jsonb().kind());
+            values.sortBy(key);
+        }
+        // The ORDER BY of a set operation takes no expression.
+        JsonNode modifiers = query.replace("modifiers", query.arrayNode());
+        enclose(query, "*");
+        query.set("modifiers", modifiers);
+    }
+
+    /** Rewrites {@code value IN (SELECT ...)}, and comparisons with ANY and ALL. */
+    void compareWithSubquery(JsonNode comparison, List<Column> columns) {
+        JsonNode left = comparison.path("child");
+        List<JsonNode> fields = new ArrayList<>();
+        if (columns.size() > 1) left.path("children").forEach(fields::add);
+        else fields.add(left);
+        for (int i = 0; i < Math.min(fields.size(), columns.size()); i++)
+            values.set(
+                    fields.get(i),
+                    values.of(fields.get(i)).and(columns.get(i).jsonb().kind()));
+        if (fields.stream().allMatch(field -> values.of(field) == Kind.OTHER)) return;
+        ObjectNode query = (ObjectNode) comparison.at("/subquery/node");
+        enclose(
+                query,
+                IntStream.rangeClosed(1, fields.size()).mapToObj(i -> "#" + i).collect(Collectors.joining(", ")));
+        for (int i = 0; i < fields.size(); i++) {
+            JsonNode item = query.path("select_list").path(i);
+            values.set(item, values.of(fields.get(i)));
+            values.sortBy(item);
+            values.sortBy(fields.get(i));
+        }
+    }
+
+    /** Converts the literals in a column that has {@code jsonb} values. */
+    void unify(Value column) {
+        if (column.kind() != Kind.JSONB) return;
+        column.sources().forEach(this::keepName);
+        values.unify(column.sources());
+    }
+
+    /** Prepares values that DuckDB will compare by their text. */
+    void match(Value column) {
+        if (column.kind() == Kind.OTHER) return;
+        JsonbValues.requireSingle(column.kind());
+        if (column.sources().isEmpty())
+            throw JsonbValues.refusal(
+                    "a table's jsonb column cannot be matched through *, USING or NATURAL",
+                    "name the columns, or join with ON");
+        places++;
+        for (JsonNode source : column.sources()) {
+            keepName(source);
+            TreeDialect.wrap(duck, (ObjectNode) source, isLive ? "jsonb_trim_scale" : "pg_jsonb_key");
+            if (!isLive)
+                source.withArrayProperty("children")
+                        .add(duck.parseExpression(Lexer.quoteString(check.get() + "/" + places)));
+        }
+    }
+
+    /** A column that becomes the argument of a call would lose its name in the result. */
+    private void keepName(JsonNode item) {
+        List<String> path = Trees.columnPath(item);
+        if (items.contains(item)
+                && !path.isEmpty()
+                && item.path("alias").asText().isEmpty()) ((ObjectNode) item).put("alias", path.get(path.size() - 1));
+    }
+
+    /** Turns a query into a SELECT from it. Its parts are not copied, since the planner knows tables by their identity. */
+    private void enclose(ObjectNode query, String list) {
+        ObjectNode outer = duck.parse("SELECT " + list + " FROM (SELECT 1)");
+        outer.withObject("/from_table/subquery/node").removeAll().setAll(query);
+        query.removeAll().setAll(outer);
+    }
+
+    /** Returns an expression for a column of the result that is valid inside a call in ORDER BY. */
+    private ObjectNode expressionOf(Column column, List<Column> from) {
+        if (from.contains(column))
+            return duck.parseExpression((column.table().isEmpty() ? "" : Lexer.quoteName(column.table()) + ".")
+                    + Lexer.quoteName(column.column()));
+        List<JsonNode> sources = column.jsonb().sources();
+        if (sources.size() != 1 || Trees.any(sources.get(0), Trees::isQuery))
+            throw JsonbValues.refusal(
+                    "ORDER BY cannot name a jsonb column that has a subquery",
+                    "repeat its expression, or sort in an outer SELECT");
+        return (ObjectNode) sources.get(0);
+    }
+
+    /** Returns the expressions of ORDER BY and DISTINCT ON. */
+    private static List<ObjectNode> sortKeys(JsonNode query) {
+        List<ObjectNode> keys = new ArrayList<>();
+        for (JsonNode modifier : query.path("modifiers")) {
+            modifier.path("orders").forEach(order -> keys.add((ObjectNode) order.path("expression")));
+            modifier.path("distinct_on_targets").forEach(target -> keys.add((ObjectNode) target));
+        }
+        return keys;
+    }
+
+    /** Returns the column that the key names by its position or its bare name. */
+    private static Optional<Column> named(JsonNode key, List<Column> columns) {
+        int position = key.at("/value/value").intValue();
+        if (position >= 1 && position <= columns.size()) return Optional.of(columns.get(position - 1));
+        return columns.stream()
+                .filter(column ->
+                        Trees.columnPath(key).size() == 1 && column.column().equalsIgnoreCase(Trees.columnName(key)))
+                .findFirst();
+    }
+}

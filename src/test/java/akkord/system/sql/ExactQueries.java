@@ -1,0 +1,115 @@
+package akkord.system.sql;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.StringJoiner;
+
+/** Queries with patterns, JSON, rows and numeric quotients, which must not be refused or differ from PostgreSQL in any character. */
+final class ExactQueries {
+    private static final int PATTERNS = 400;
+
+    private static final String JSONB_TABLE = """
+            WITH t(n, j) AS (VALUES (1, '{"b":1.50,"a":9}'::jsonb), (2, '{ "a":9, "b":1.50}'), (3, '{"a":10}'), (4, '[10,9]'), (5, '9'), (6, '10'), (7, NULL))
+            """;
+
+    private static final String OF_DOCUMENTS = """
+            SELECT j, count(*) FROM t GROUP BY j HAVING j > '1' ORDER BY j
+            SELECT t.j->'a' AS a, count(*) FROM t GROUP BY a ORDER BY 1 DESC
+            SELECT j->>'b', count(*), grouping(j) FROM t GROUP BY ROLLUP (t.j) ORDER BY j, 2
+            SELECT *, (SELECT count(*) FROM t u WHERE u.j < s.j) FROM (SELECT j FROM t) s GROUP BY j ORDER BY 1
+            SELECT DISTINCT * FROM (SELECT j FROM t) s ORDER BY 1
+            SELECT DISTINCT ON (j) n, j FROM t ORDER BY j, n DESC
+            SELECT j FROM t UNION SELECT '[10 ,9]' ORDER BY j LIMIT 4
+            SELECT j FROM t EXCEPT ALL SELECT '{"a":9,"b":1.50}' ORDER BY 1
+            SELECT j, a.n, b.n FROM t a JOIN t b USING (j) ORDER BY j, 2, 3
+            SELECT n FROM t NATURAL JOIN (SELECT '{"a":9,"b":1.50}'::jsonb AS j) s ORDER BY n
+            SELECT j IN (SELECT '9.0'::jsonb), j > ALL (SELECT j FROM t WHERE n = 5), j = ANY ('{10.0}'::jsonb[]), (n, j) = (5, '9.0'::jsonb) FROM t ORDER BY n
+            SELECT count(DISTINCT j), count(DISTINCT (j, 1)), string_agg(j::text, '' ORDER BY j), (array_agg(j ORDER BY j))[1] = '9.0' FROM t
+            SELECT rank() OVER (ORDER BY j), count(*) OVER (PARTITION BY j), lag(j, 1, '[1,2]') OVER (ORDER BY n) FROM t ORDER BY n
+            SELECT coalesce(j, '[1,2]'), CASE j WHEN '9.0' THEN '[1,2]' ELSE j END, nullif(j, '9.0'), greatest(j, '9.5'), least(j, '9.5') FROM t ORDER BY n
+            SELECT j || '{"a":0}' || j, j || n::text, concat(j, '!'), j->0, j#>'{0}', j['b'], j[-1], jsonb_build_array(j, to_jsonb(j)) FROM t ORDER BY n
+            SELECT e FROM t, jsonb_array_elements('[10,{"b":1,"a":2},9]') e WHERE e > j ORDER BY e
+            SELECT (SELECT j FROM t WHERE n = 5) < '10', (ARRAY(SELECT j FROM t ORDER BY 1))[1], ARRAY['1'::jsonb] = '{1.0}'::jsonb[]
+            """;
+
+    private static final String OF_CONSTANTS = """
+            WITH RECURSIVE r(n, j) AS (SELECT 8, '8'::jsonb UNION ALL SELECT n + 1, to_jsonb(n + 1) FROM r WHERE j < '10') SELECT j FROM r ORDER BY j
+            SELECT (a, b) IS NULL, (a, b) IS NOT NULL, (a, b) = (1, b), (a, b) <> (1, 2), (a, b) <= (1, 2), (a, b) NOT IN ((1, 2), (3, 4)) FROM unnest(ARRAY[0, 1, NULL]) a, unnest(ARRAY[2, 3, NULL]) b ORDER BY a, b
+            SELECT round(x), round(x * 2 / 2), round(x::numeric), concat(x > 0, true, x) FROM (VALUES (2.5::float8), (-3.5), (2.6)) t(x)
+            SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES (1.0), (1.5)) t(x)
+            SELECT a[-1:2], a[2:-1], a[:2], a[2:] FROM (SELECT ARRAY[1, 2, 3] AS a) t
+            SELECT 'a '::char(3) = 'a', 'a'::char(3), 'ab'::char, '"a"'::jsonb #>> '{}', '_' SIMILAR TO '[[:alpha:]_]'
+            SELECT '2.5'::jsonb::int, '1.123456789012345678'::jsonb::numeric(20, 18), '{"12":[7]}'::json#>>'{12,0}'
+            SELECT json_build_object('a', 1.50, 2, json_build_array(NULL, 'x"', 2::float8, true), 'c', '{"d": 1.0}'::json), jsonb_build_array()
+            SELECT to_json('2026-01-01 10:00'::timestamp), to_jsonb('2026-01-01 10:00Z'::timestamptz), to_json(interval '1 month'), to_json(NULL::int)
+            SELECT regexp_matches('a1 b', '([a-z])([0-9])?', 'g'), regexp_match('a', 'b'), (regexp_match('abc', '(a|ab)(b?c)'))[1]
+            SELECT 'a.' ~ '***=a.', 'ab' ~ '(?x) a b # c', 'aéa' ~ '\\Y', 'A' ~ '\\101', 'é' ~ '\\u00e9', regexp_replace('a.', '.', '', 'q')
+            """;
+
+    private ExactQueries() {}
+
+    static List<String> all(Random random) {
+        List<String> queries = new ArrayList<>();
+        String texts = "(VALUES (''), ('abc ab'), ('Aab\nb'), ('a\b\\\13|]'), ('<a>😀<b>'), (NULL)) t(s)";
+        String calls = "SELECT s ~ #, s !~* #, regexp_replace(s, #, '-'), regexp_replace(s, #, '-', 'gi'),"
+                + " regexp_replace(s, #, '[\\&\\1\\\\\\0]', 'g'), to_json(regexp_split_to_array(s, #))::jsonb FROM "
+                + texts;
+        for (String pattern :
+                " a|ab a?(ab)? b* (b). [\\b] \\\\b \\y ^ ^a|b$ b\\Z \\s+ [^]|\\s] <.*?> a{0,2} \\x061".split(" ", -1)) {
+            queries.add(calls.replace("#", "'" + pattern + "'") + " ORDER BY s");
+            queries.add(calls.replace("#", "p") + ", (VALUES ('" + pattern + "'), (NULL)) u(p) ORDER BY s, p");
+        }
+        String documents = """
+                WITH t(j) AS (VALUES ('null'), ('[]'), ('[[]]'), ('[null]'), ('[ 1,2]'), ('[3]'), ('{}'), ('true'), ('false'), ('0'), ('-0.0'),
+                ('9'), ('10.0'), ('1e1'), ('-1'), ('-1.5'), ('-10'), ('1e-3'), ('""'), ('"a"'), ('"\\u0061\\u001f\\né"'), (NULL),
+                ('{"aa":1,"b":[1.50,{"y":1,"x":2}]}'), ('{"b":0,"b":1}'), ('{"b":1.0}'), ('{"aa":1}'))
+                """;
+        queries.addAll(
+                List.of(
+                        "SELECT regexp_split_to_table('1ab2a3', 'a|ab'), 'a' SIMILAR TO 'a\\y', 'a' ~ ANY (ARRAY['a\\y'])",
+                        documents
+                                + "SELECT j::jsonb AS v, j::jsonb::text AS s, j::jsonb->>'b', j::jsonb IN ('[1,2]', '10'),"
+                                + " j::jsonb BETWEEN '0' AND '10', jsonb_build_object('zz', 1, 'a', j) FROM t ORDER BY j::jsonb, j",
+                        documents
+                                + "SELECT a.j::jsonb = b.j::jsonb, a.j::jsonb < b.j::jsonb FROM t a, t b ORDER BY a.j, b.j",
+                        "SELECT floor(0.3 / 0.1), div(0.3, 0.1), 0.3 / 3 * 3 = 0.3, (5.0 / 2)::int, round(2.01 / 2, 2), 7 / 2",
+                        "SELECT round(avg(x), 2), avg(x) * 3 = 3.015, avg(x) FILTER (WHERE x > 2) FROM (VALUES (1.00), (1.01)) v(x)"));
+        OF_DOCUMENTS.lines().forEach(query -> queries.add(JSONB_TABLE + query));
+        queries.addAll(OF_CONSTANTS.lines().toList());
+        queries.add(randomPatterns(random));
+        return queries;
+    }
+
+    static String randomPatterns(Random random) {
+        StringJoiner rows = new StringJoiner(", ");
+        for (int n = 0; n < PATTERNS; n++) {
+            StringBuilder text = new StringBuilder();
+            for (int left = random.nextInt(9); left > 0; left--) text.append(oneOf(random, "a a a b b A 1 - \n 😀"));
+            rows.add("(" + n + ", '" + text + "', '" + pattern(random, 2) + "', '" + oneOf(random, "c c i n p w x")
+                    + "')");
+        }
+        return "SELECT s, p, f, s ~ ('(?' || f || ')' || p), regexp_match(s, p, f), regexp_replace(s, p, '<\\&,\\1,\\2>', f || 'g'),"
+                + " regexp_split_to_array(s, p, f) FROM (VALUES " + rows + ") t(n, s, p, f) ORDER BY n";
+    }
+
+    private static String pattern(Random random, int depth) {
+        StringBuilder pattern = new StringBuilder();
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            pattern.append(
+                    depth > 0 && random.nextInt(5) < 2
+                            ? oneOf(random, "( ( (?:") + pattern(random, depth - 1) + ")"
+                            : oneOf(random, "a a b . . [ab] [^a] \\w \\D [[:upper:]1-]"));
+            if (random.nextInt(3) > 0)
+                pattern.append(oneOf(random, "* + ? * + ? *? +? ?? {2} {0} {1,1} {1,1}? {0,2} {1,2}? {2,}"));
+            // Anchors inside repeated groups can be too complex for PostgreSQL.
+            if (random.nextInt(4) == 0) pattern.append(depth < 2 ? "|" : oneOf(random, "| |^ $ \\y \\Y"));
+        }
+        return pattern.toString();
+    }
+
+    private static String oneOf(Random random, String choices) {
+        String[] all = choices.split(" ", -1);
+        return all[random.nextInt(all.length)];
+    }
+}
