@@ -13,6 +13,9 @@ public final class Pause {
     }
 
     public static void ofNanos(long nanos) {
-        LockSupport.parkNanos(nanos);
+        long end = System.nanoTime() + nanos;
+        // A permit that an earlier wait has left ends the first parking at once.
+        for (long left = nanos; left > 0 && !Thread.currentThread().isInterrupted(); left = end - System.nanoTime())
+            LockSupport.parkNanos(left);
     }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
@@ -269,8 +270,9 @@ final class RunningCluster implements AutoCloseable {
 
     /** The node that the controller runs on, as node {@code at} knows it, or will when it has just been started. */
     RunningNode controllerAt(RunningNode at) {
-        await("a controller", () -> describe(at).getControllerNode() > 0, at);
-        return node(describe(at).getControllerNode());
+        AtomicInteger controller = new AtomicInteger();
+        await("a controller", () -> controller.updateAndGet(last -> describe(at).getControllerNode()) > 0, at);
+        return node(controller.get());
     }
 
     /** All but these. */

@@ -49,7 +49,6 @@ public final class ShareCore {
     /** Null unless the group orders by key. Read it with {@link #ordered()}. */
     private @Nullable OrderedDelivery ordered;
 
-    /** @param limits supplies the current limits */
     /** Creates a core that begins no series of dead letters. */
     public ShareCore(Supplier<ShareLimits> limits) {
         this(limits, OptionalLong::empty);
