@@ -164,7 +164,8 @@ class DeadLettersTest {
             ConsumerRecord<String, String> letter = letters.await(1).get(0);
             assertThat(letter.key()).isNull();
             assertThat(letter.value()).isNull();
-            assertThat(letter.headers()).hasSize(6);
+            assertThat(letter.headers()).hasSize(7);
+            assertThat(header(letter, "akkord-copy-of")).contains("/share-");
             assertThat(header(letter, "__dlq.errors.offset")).isEqualTo("0");
             assertThat(header(letter, "__dlq.errors.delivery.count")).isEqualTo("2");
             assertThat(header(letter, "__dlq.errors.message")).contains("as often as the group allows");
