@@ -12,6 +12,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.offsets.Span;
 import akkord.protocol.order.KeyOrder;
+import akkord.protocol.queue.DropDelay;
 import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.UnusedQueue;
@@ -51,6 +52,7 @@ public final class QueueCore {
     private final Dispatcher dispatcher;
     private final LetterCopies letters;
     private final RoomReservations room = new RoomReservations(state, out);
+    private final DropDelay dropDelay = new DropDelay();
     private final UnwrittenEvents unwritten;
     private final List<CatchingUp> catchingUp = new ArrayList<>();
     /** For how many ticks each commit has been in progress. */
@@ -197,7 +199,8 @@ public final class QueueCore {
 
     /** When {@link #decide} is to be called, at the latest; Long.MAX_VALUE for never. */
     public long nextDeadlineMillis() {
-        return isGone() ? Long.MAX_VALUE : Math.min(state.backlog().nextTimerMillis(), letters.nextMillis());
+        if (isGone()) return Long.MAX_VALUE;
+        return Math.min(state.backlog().nextTimerMillis(), Math.min(letters.nextMillis(), dropDelay.endMillis()));
     }
 
     /** Whether the queue has no work that would start without a request, so that its keeper can passivate. */
@@ -220,11 +223,20 @@ public final class QueueCore {
         unwritten.releaseIfAllAreHeard(policy(nowMillis));
         if (state.backlog().nextTimerMillis() <= nowMillis) out.emit(new TimePassed(policy(nowMillis)));
         dispatcher.dispatch(options.singleActiveConsumer());
-        if (options.overflow() != QueueOptions.Overflow.DROP_HEAD) return;
-        long excess = Math.max(
+        long excess = options.overflow() == QueueOptions.Overflow.DROP_HEAD ? excessCount() : 0;
+        if (dropDelay.update(excess > 0 && dispatcher.expectsToGrant(), nowMillis)) return;
+        if (excess > 0) out.emit(new Dropped(excess, policy(nowMillis)));
+    }
+
+    /** Whether the queue is above its limit, because a consumer is about to take messages. */
+    boolean delaysDrop() {
+        return dropDelay.endMillis() != Long.MAX_VALUE;
+    }
+
+    private long excessCount() {
+        return Math.max(
                 options.lengthMax() == QueueOptions.NONE ? 0 : state.backlog().readyCount() - options.lengthMax(),
                 options.bytesMax() == QueueOptions.NONE ? 0 : state.backlog().countAbove(options.bytesMax()));
-        if (excess > 0) out.emit(new Dropped(excess, policy(nowMillis)));
     }
 
     private void onSync(Sync sync, Consumer<KeeperReply> to, long nowMillis) {

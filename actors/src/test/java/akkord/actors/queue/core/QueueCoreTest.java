@@ -389,6 +389,31 @@ class QueueCoreTest {
     }
 
     @Test
+    void aBurstPushesOutNoMessageForWhichAConsumerHasRoom() {
+        start(QueueOptions.builder().lengthMax(1).build());
+        Worker worker = new Worker("a");
+        worker.poll(3);
+        arrive(1, 0, 0, NEVER);
+        arrive(5, 0, 0, NEVER);
+        worker.poll(2);
+
+        assertThat(worker.got).containsExactly(0L, 1L, 2L);
+        assertThat(counts().ready()).isOne();
+    }
+
+    @Test
+    void aSilentConsumerKeepsAQueueAboveItsLimitForOneSecond() {
+        start(QueueOptions.builder().lengthMax(1).build());
+        new Worker("a");
+        arrive(5, 0, 0, NEVER);
+
+        assertThat(core.nextDeadlineMillis()).isEqualTo(now + 1_000);
+        now += 1_000;
+        assertThat(counts().ready()).isOne();
+        assertThat(core.nextDeadlineMillis()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
     void aLoopOfPullsSeldomWritesToTheJournal() {
         start(QueueOptions.DURABLE);
         arrive(100, 0, 0, NEVER);

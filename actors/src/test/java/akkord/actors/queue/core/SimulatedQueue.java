@@ -244,7 +244,7 @@ final class SimulatedQueue {
                 claimsBeyondTheEnd++;
         if (events.isEmpty() || random.nextInt(20) > 0) return;
         QueueSnapshot live = keeper.snapshot();
-        checkBytes(live);
+        if (!keeper.delaysDrop()) checkBytes(live);
         if (fault == QueueFault.NONE && random.nextInt(10) == 0)
             assertThat(restored().snapshot())
                     .as("the state that the journal gives")

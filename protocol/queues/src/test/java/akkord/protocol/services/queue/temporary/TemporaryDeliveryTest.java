@@ -111,6 +111,33 @@ class TemporaryDeliveryTest extends QueueCalls {
     }
 
     @Test
+    void aBurstPushesOutNoMessageForWhichAConsumerHasRoom() {
+        Queues client = declared(temporary().lengthMax(1));
+        Inbox worker = consume(client, 3);
+        worker.written = new CompletableFuture<>();
+        publish(client, "a");
+        publish(client, "b", "c", "d", "e");
+        worker.written.complete(null);
+        nodes.settle();
+
+        assertThat(worker.bodies()).containsExactly("a", "b", "c");
+        assertThat(consume(client, 9).bodies()).containsExactly("e");
+    }
+
+    @Test
+    void aConsumerThatDoesNotReadKeepsAQueueAboveItsLimitForOneSecond() {
+        Queues client = declared(temporary().lengthMax(1));
+        consume(client, ConsumeOptions.UNLIMITED).written = new CompletableFuture<>();
+        publish(client, "a");
+        publish(client, "b", "c");
+        assertThat(counts().ready()).isEqualTo(2);
+
+        nodes.pass(1_000);
+        publish(client, "d", "e");
+        assertThat(counts().ready()).isOne();
+    }
+
+    @Test
     void aConsumerThatDoesNotReadGetsNoMoreAndStopsNoOther() {
         Queues client = declared(temporary());
         Inbox stalled = consume(client, ConsumeOptions.UNLIMITED);

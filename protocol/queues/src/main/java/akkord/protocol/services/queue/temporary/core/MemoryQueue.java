@@ -7,6 +7,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.queue.DeathReason;
+import akkord.protocol.queue.DropDelay;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.MessageTerms;
 import akkord.protocol.queue.Outcome;
@@ -42,7 +43,7 @@ public final class MemoryQueue<C> {
 
     private static final long HEADER_BYTES = 144;
 
-    /** A consumer whose socket takes longer for a delivery no longer holds back those of a lower priority. */
+    /** A consumer whose socket takes longer for a delivery no longer holds back those of a lower priority, nor delays a drop. */
     private static final long WRITE_AWAITED_MILLIS = 1_000;
 
     /** So many messages from the disk can be with consumers even if the node has no memory, so that every queue can be emptied. */
@@ -101,6 +102,7 @@ public final class MemoryQueue<C> {
     private final WaitingMessages waiting = new WaitingMessages();
     private final SpilledMessages spilled;
     private final SkippedMessages skipped = new SkippedMessages();
+    private final DropDelay dropDelay = new DropDelay();
     /** Oldest first. */
     private final Map<C, Consumer> consumers = new LinkedHashMap<>();
     /** The consumers that can take a message now, the one whose turn it is first. */
@@ -320,7 +322,9 @@ public final class MemoryQueue<C> {
         waiting.promoteDue(nowMillis);
         awaitedUntilMillis = MessageTerms.NEVER;
         if (readyCount() > 0 && !available.isEmpty()) dispatch(nowMillis);
-        if (options.overflow() == QueueOptions.Overflow.DROP_HEAD)
+        boolean hasExcess = options.overflow() == QueueOptions.Overflow.DROP_HEAD && exceedsLimits(0, 0);
+        if (dropDelay.update(hasExcess && expectsToDeliver(nowMillis), nowMillis)) return;
+        if (hasExcess)
             while (exceedsLimits(0, 0)) {
                 StoredMessage onDisk = spilled.takeOldest(waiting.firstReadyId());
                 deadLetter(onDisk == null ? waiting.takeOldest() : count(onDisk), DeathReason.MAXLEN);
@@ -338,7 +342,7 @@ public final class MemoryQueue<C> {
     public long wakeMillis() {
         return Math.min(
                 Math.min(waiting.nextChangeMillis(), spilled.nextChangeMillis()),
-                Math.min(awaitedUntilMillis, unusedUntilMillis()));
+                Math.min(Math.min(awaitedUntilMillis, dropDelay.endMillis()), unusedUntilMillis()));
     }
 
     /** The heap of all messages, including the held ones. */
@@ -379,6 +383,14 @@ public final class MemoryQueue<C> {
         double share = (double) unsent / readyCount();
         long unsentBytes = Math.round(share * (waiting.readyBodyBytes() + spilled.readyBodyBytes()));
         return !exceedsLimits(more - unsent, moreBytes - unsentBytes);
+    }
+
+    private boolean expectsToDeliver(long nowMillis) {
+        for (Consumer consumer : consumers.values())
+            if (consumer.isWriting
+                    && consumer.held.size() < consumer.prefetch
+                    && nowMillis < consumer.writingSinceMillis + WRITE_AWAITED_MILLIS) return true;
+        return false;
     }
 
     private long roomOfWritingConsumers() {
