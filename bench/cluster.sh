@@ -2,8 +2,9 @@
 # Sourced by `run`: three nodes of Akkord and of Apache Kafka in turn, replication factor 3,
 # min.insync.replicas 2, acks=all.
 
-THREE_WARM_RECORDS=1500000 # of each kind, until the compilers of three nodes and of the producer have done their part
-SENDS=5                   # of each kind a round: one takes seconds, in which whatever else the machine does weighs much
+CLUSTER_WARM_RECORDS="${CLUSTER_WARM_RECORDS:-1500000}" # of each kind, until the nodes' and the producer's code is compiled
+CLUSTER_SENDS="${CLUSTER_SENDS:-5}"                     # of each kind a round; a single send is short, and so it scatters
+CLUSTER_LOSSES="${CLUSTER_LOSSES:-leader controller frozen follower stop}"
 STEADY_RATE=20000         # records a second
 STEADY_SECONDS=20
 GAP_SECONDS=25            # of one loss of a node
@@ -35,7 +36,7 @@ cluster_command() { # akkord|kafka, node -> the words of the command, one a line
 
 format_three_kafkas() {
   local node id voters="1@${HOSTS[1]}:${OTHER_PORTS[0]},2@${HOSTS[2]}:${OTHER_PORTS[1]},3@${HOSTS[3]}:${OTHER_PORTS[2]}"
-  id="$("$JAVA" -cp "$BENCH/target/lib/*" kafka.tools.StorageTool random-uuid 2>/dev/null | tail -1)"
+  id="$("$JAVA" -XX:TieredStopAtLevel=1 -cp "$BENCH/target/lib/*" kafka.tools.StorageTool random-uuid 2>/dev/null | tail -1)"
   for node in 1 2 3; do
     cat >"$WORK/kafka-$node.properties" <<P
 process.roles=broker,controller
@@ -46,7 +47,7 @@ advertised.listeners=PLAINTEXT://${HOSTS[$node]}:${KAFKA_PORTS[$node]}
 controller.listener.names=CONTROLLER
 log.dirs=$WORK/data/$node
 P
-    "$JAVA" -cp "$BENCH/target/lib/*" kafka.tools.StorageTool format -t "$id" -c "$WORK/kafka-$node.properties" \
+    "$JAVA" -XX:TieredStopAtLevel=1 -cp "$BENCH/target/lib/*" kafka.tools.StorageTool format -t "$id" -c "$WORK/kafka-$node.properties" \
       >>"$WORK/kafka-format.log" 2>&1
   done
 }
@@ -73,14 +74,14 @@ replicated() { # name, partitions or assignment
   local how="--partitions $2 --replication-factor 3"
   case $2 in *:*) how="--replica-assignment $2" ;; esac
   # shellcheck disable=SC2086 # options are words
-  tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$AT" --create --topic "$1" $how --config min.insync.replicas=2 >/dev/null
+  admin_tool TopicCommand --bootstrap-server "$AT" --create --topic "$1" $how --config min.insync.replicas=2 >/dev/null
   await_in_sync
 }
 
 await_in_sync() {
   local waited
   for ((waited = 0; waited < READY_SECONDS; waited++)); do
-    [ -n "$(tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$AT" --describe --under-replicated-partitions)" ] || return 0
+    [ -n "$(admin_tool TopicCommand --bootstrap-server "$AT" --describe --under-replicated-partitions)" ] || return 0
     sleep 1
   done
   die "the replicas were not in sync in $READY_SECONDS s"
@@ -96,7 +97,7 @@ rss_of_three() {
 produce() { # akkord|kafka
   local topic rate cpu
   for topic in warm small large lz4; do replicated "$topic" 8; done
-  tool Produce "$AT" "$WORK" "$KAFKA_RECORDS" "$SENDS" "$THREE_WARM_RECORDS" "${NODES[@]:1}" >"$WORK/produced"
+  tool Produce "$AT" "$WORK" "$KAFKA_RECORDS" "$CLUSTER_SENDS" "$CLUSTER_WARM_RECORDS" "${NODES[@]:1}" >"$WORK/produced"
   while read -r topic rate cpu; do
     echo "$rate" >>"$WORK/$1-three-$topic"
     echo "$cpu" >>"$WORK/$1-three-$topic-cpu"
@@ -113,7 +114,7 @@ steady() { # akkord|kafka
 }
 
 controller_of() {
-  tool org.apache.kafka.tools.MetadataQuorumCommand --bootstrap-server "$AT" describe --status | sed -n 's/^LeaderId:[[:space:]]*//p'
+  admin_tool MetadataQuorumCommand --bootstrap-server "$AT" describe --status | sed -n 's/^LeaderId:[[:space:]]*//p'
 }
 
 lose() { # akkord|kafka, leader|controller|frozen|cut|cut-controller|follower|stop; the longest time without an acknowledgement
@@ -149,13 +150,23 @@ lose() { # akkord|kafka, leader|controller|frozen|cut|cut-controller|follower|st
   if [ "$signal" = CUT ]; then cable "$victim" up; fi
   case $signal in STOP | CUT) end 9 "${NODES[$victim]}" ;; esac
   sed -n '$p' "$WORK/gap" | awk '{ print $1 }' >>"$WORK/$1-gap-$2"
-  start_one_of "$1" "$victim"
-  await_port "${HOSTS[$victim]}:${KAFKA_PORTS[$victim]}" "${NODES[$victim]}"
-  await_in_sync
+  LOST=$victim
+}
+
+lose_in_turn() { # akkord|kafka, roles; each lost node is back in sync before the next one is lost
+  local role LOST=""
+  for role in $2; do
+    if [ -n "$LOST" ]; then
+      start_one_of "$1" "$LOST"
+      await_port "${HOSTS[$LOST]}:${KAFKA_PORTS[$LOST]}" "${NODES[$LOST]}"
+      await_in_sync
+    fi
+    lose "$1" "$role"
+  done
 }
 
 three_nodes() { # akkord|kafka
-  local role node
+  local node
   start_three "$1"
   replicated idle 8
   sleep "$IDLE_SECONDS"
@@ -167,8 +178,8 @@ three_nodes() { # akkord|kafka
   tool Ping "$AT" pings "$LATENCY_MESSAGES" >"$WORK/ping"
   awk '{ print $1 }' "$WORK/ping" >>"$WORK/$1-three-p50"
   awk '{ print $2 }' "$WORK/ping" >>"$WORK/$1-three-p99"
-  for role in leader controller frozen follower stop; do lose "$1" "$role"; done
-  for node in 1 2 3; do end TERM "${NODES[$node]}"; done
+  lose_in_turn "$1" "$CLUSTER_LOSSES"
+  for node in 1 2 3; do end 9 "${NODES[$node]}"; done
   rm -rf "$WORK/data"
 }
 
@@ -194,7 +205,7 @@ cluster() {
   beside "three nodes, 20,000 records a second, 99 %" ms steady-p99
   beside "three nodes, resident memory, idle" MiB idle
   beside "three nodes, resident memory, after load" MiB loaded
-  for role in leader controller frozen follower stop; do
+  for role in $CLUSTER_LOSSES; do
     case $role in
       leader) which="kill -9 of a leader" ;;
       controller) which="kill -9 of a leader with the controller" ;;

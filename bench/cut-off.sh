@@ -36,7 +36,7 @@ uncut() {
 }
 
 cut_off() {
-  local round which role node
+  local round which node
   if [ "$(id -u)" != 0 ] || ! command -v ip >/dev/null; then
     say "cut-off: left out, for it needs root and iproute2"
     return
@@ -50,8 +50,8 @@ cut_off() {
       start_three "$which"
       replicated warm 8
       send warm "$KAFKA_WARM_RECORDS" "" >/dev/null
-      for role in cut cut-controller; do lose "$which" "$role"; done
-      for node in 1 2 3; do end TERM "${NODES[$node]}"; done
+      lose_in_turn "$which" "cut cut-controller"
+      for node in 1 2 3; do end 9 "${NODES[$node]}"; done
       rm -rf "$WORK/data"
       uncut
     done

@@ -49,7 +49,7 @@ groups_of_three() { # akkord|kafka
   start_three "$1"
   replicated offsets 1
   committed "$1" three
-  for node in 1 2 3; do end TERM "${NODES[$node]}"; done
+  for node in 1 2 3; do end 9 "${NODES[$node]}"; done
   rm -rf "$WORK/data"
 }
 

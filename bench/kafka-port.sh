@@ -10,6 +10,11 @@ tool() { # class, arguments; Apache Kafka's tools are as good a client of Akkord
   "$JAVA" -Xmx512m -cp "$KAFKA_CP" "$@" 2>>"$WORK/tools.log" || { tail -5 "$WORK/tools.log" >&2; die "$1 failed"; }
 }
 
+admin_tool() { # class in org.apache.kafka.tools, arguments; too short a run for the optimising compiler
+  "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$KAFKA_CP" "org.apache.kafka.tools.$1" "${@:2}" 2>>"$WORK/tools.log" ||
+    { tail -5 "$WORK/tools.log" >&2; die "$1 failed"; }
+}
+
 start_kafka() { # sets NODE and KAFKA_AT; formats first unless told `again`
   local command
   [ "${1:-}" = again ] || format_kafka
@@ -43,7 +48,7 @@ start_broker() { # akkord|kafka [again]; sets NODE and AT
 }
 
 topic() { # name, partitions
-  tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$AT" --create --topic "$1" --partitions "$2" \
+  admin_tool TopicCommand --bootstrap-server "$AT" --create --topic "$1" --partitions "$2" \
     --replication-factor 1 >/dev/null
 }
 

@@ -44,7 +44,7 @@ transactions() {
       replicated transactions "$TRANSACTION_PARTITIONS"
       transact "$which" three
       commit_series "$which" paced "$MANY_PRODUCERS" $((2 * TRANSACTION_SECONDS)) "$PACED_RATE"
-      for node in 1 2 3; do end TERM "${NODES[$node]}"; done
+      for node in 1 2 3; do end 9 "${NODES[$node]}"; done
       rm -rf "$WORK/data"
     done
   done
