@@ -296,7 +296,7 @@ class IcebergTablesTest {
     }
 
     @Test
-    void tombstonesThatCompactionRemovedWhileTheTableWasOffStillDelete() throws Exception {
+    void tombstonesThatCompactionRemovedBeforeTheTableHadThemStillDelete() throws Exception {
         IcebergTopic accounts = topic("accounts")
                 .create(
                         1,
@@ -310,19 +310,28 @@ class IcebergTablesTest {
                         "0");
         accounts.write("closed={'n':1}", "open={'n':2}").awaitCopied();
         accounts.set(IcebergTopics.ENABLE, "false");
-        // One thread writes all tables in turns, so it has noted the pause before another table's second commit.
-        topic("witness").create(1).awaitCopied();
-        topic("witness").write("{'n':1}").awaitCopied();
-        accounts.write("closed=");
+        deleteWithoutTrace(accounts, "closed");
+        accounts.set(IcebergTopics.ENABLE, "true");
+        assertThat(accounts.assertEqualsLog(readers).get("rows")).hasSize(2);
+
+        // When the writer goes on, the settings are as it has left them.
+        try (AutoCloseable failing = blocked(accounts.folder().resolve("commits"))) {
+            accounts.write("busy={'n':4}")
+                    .await("the writer fails", table -> !table.getError().isEmpty());
+            accounts.set(IcebergTopics.LOG_WAIT, "1");
+            deleteWithoutTrace(accounts, "open");
+            accounts.set(IcebergTopics.LOG_WAIT, "86400000");
+        }
+        assertThat(accounts.assertEqualsLog(readers).get("rows")).hasSize(1);
+    }
+
+    private static void deleteWithoutTrace(IcebergTopic topic, String key) {
+        topic.write(key + "=");
         Eventually.holds(
                 "the tombstone is gone",
                 PATIENCE,
-                () -> cluster.records(accounts.write("busy={'n':3}").name()).stream()
-                        .noneMatch(record -> record.key().equals("closed")));
-
-        accounts.set(IcebergTopics.ENABLE, "true");
-
-        assertThat(accounts.assertEqualsLog(readers).get("rows")).hasSize(2);
+                () -> cluster.records(topic.write("busy={'n':3}").name()).stream()
+                        .noneMatch(record -> record.key().equals(key)));
     }
 
     @Test

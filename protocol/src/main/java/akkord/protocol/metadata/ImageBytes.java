@@ -12,7 +12,8 @@ public final class ImageBytes {
         long bytes = 120
                 + topic.name().length()
                 + of(topic.config())
-                + 50L * topic.expansions().size();
+                + 50L * topic.expansions().size()
+                + (topic.tableChanges() == null ? 0 : 50);
         for (TopicImage.RoutingChange change : topic.routingChanges()) {
             RoutingSettings before = change.before();
             bytes += 60

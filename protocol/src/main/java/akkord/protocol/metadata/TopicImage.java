@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     segments, so that switching it off and on again brings back no deleted records
  * @param mirror null unless a mirror copies the topic, or has done so
  * @param replicasWanted the number of replicas that the partitions gain as nodes join; 0 if none was recorded. See {@link ReplicaGoals}
+ * @param tableChanges null unless the topic has had an Iceberg table
  */
 public record TopicImage(
         String name,
@@ -32,7 +33,8 @@ public record TopicImage(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RoutingChange> routingChanges,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tierGeneration,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable MirroredTopic mirror,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int replicasWanted) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int replicasWanted,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableChanges tableChanges) {
 
     private static final int EXPANSIONS_MAX = 32;
     private static final int ROUTING_CHANGES_MAX = 4;
@@ -56,7 +58,7 @@ public record TopicImage(
     /** A topic that has never gained partitions. */
     public TopicImage(
             String name, TopicId id, boolean internal, Map<String, String> config, List<PartitionImage> partitions) {
-        this(name, id, internal, config, partitions, List.of(), List.of(), 0, null, 0);
+        this(name, id, internal, config, partitions, List.of(), List.of(), 0, null, 0, null);
     }
 
     /** @param version of the first image that has the new settings */
@@ -69,7 +71,17 @@ public record TopicImage(
             history.set(0, new RoutingChange(history.get(0).version(), null));
         int generation = !isTiered() && TieredTopics.isEnabled(newConfig) ? tierGeneration + 1 : tierGeneration;
         return new TopicImage(
-                name, id, internal, newConfig, partitions, expansions, history, generation, mirror, replicasWanted);
+                name,
+                id,
+                internal,
+                newConfig,
+                partitions,
+                expansions,
+                history,
+                generation,
+                mirror,
+                replicasWanted,
+                TableChanges.after(tableChanges, config, newConfig));
     }
 
     @JsonIgnore
@@ -85,7 +97,17 @@ public record TopicImage(
         history.add(new Expansion(version, partitions.size()));
         if (history.size() > EXPANSIONS_MAX) history.remove(0);
         return new TopicImage(
-                name, id, internal, config, all, history, routingChanges, tierGeneration, mirror, replicasWanted);
+                name,
+                id,
+                internal,
+                config,
+                all,
+                history,
+                routingChanges,
+                tierGeneration,
+                mirror,
+                replicasWanted,
+                tableChanges);
     }
 
     public TopicImage withPartitions(List<PartitionImage> newPartitions) {
@@ -99,7 +121,8 @@ public record TopicImage(
                 routingChanges,
                 tierGeneration,
                 mirror,
-                replicasWanted);
+                replicasWanted,
+                tableChanges);
     }
 
     public TopicImage withMirror(@Nullable MirroredTopic other) {
@@ -113,12 +136,23 @@ public record TopicImage(
                 routingChanges,
                 tierGeneration,
                 other,
-                replicasWanted);
+                replicasWanted,
+                tableChanges);
     }
 
     public TopicImage withReplicasWanted(int count) {
         return new TopicImage(
-                name, id, internal, config, partitions, expansions, routingChanges, tierGeneration, mirror, count);
+                name,
+                id,
+                internal,
+                config,
+                partitions,
+                expansions,
+                routingChanges,
+                tierGeneration,
+                mirror,
+                count,
+                tableChanges);
     }
 
     /** Whether only its mirror writes to it. */

@@ -5,6 +5,7 @@ import akkord.protocol.config.TopicSettings;
 import akkord.protocol.grpc.engine.LogBounds;
 import akkord.protocol.grpc.engine.TableCommit;
 import akkord.protocol.grpc.engine.TableJob;
+import akkord.protocol.metadata.TableChanges;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.time.Backoff;
 import com.google.common.base.Ascii;
@@ -118,6 +119,7 @@ final class TableWriter {
                     .setTopic(topic.name())
                     .setGeneration(generation)
                     .build());
+        noteChanges(own, topic);
         TableCommit before = own.current();
         TableJob.Builder job = job(topic, before, now);
         boolean isIdle = Commits.isAtEnd(before, logs)
@@ -137,6 +139,18 @@ final class TableWriter {
                 : settings.commitMillis();
     }
 
+    /** Notes a pause that no step has seen. */
+    private void noteChanges(WriterTerm own, TopicImage topic) throws InterruptedException, ExecutionException {
+        int changes = TableChanges.count(
+                topic, context.sql().configs().of(topic).cleanupPolicy().compacts());
+        if (changes == own.current().getSettingChanges()) return;
+        appliedConfig = Map.of();
+        own.commit(own.current().toBuilder()
+                .setSettingChanges(changes)
+                .setWasPaused(Commits.exists(own.current()))
+                .build());
+    }
+
     private void checkPossible(TopicImage topic) throws IOException {
         if (topic.partitions().size() > PARTITIONS_MAX)
             throw new IOException("a topic with a table has at most " + PARTITIONS_MAX + " partitions");
@@ -152,14 +166,14 @@ final class TableWriter {
     private TableJob.Builder job(TopicImage topic, TableCommit base, long now) {
         TopicSettings log = context.sql().configs().of(topic);
         long behindMillis = now - Math.max(completeMillis, base.getCompleteUntilMs());
-        long heldMillis = base.getWasPaused() ? 0 : IcebergTopics.number(topic.config(), IcebergTopics.LOG_WAIT);
+        long heldMillis = IcebergTopics.number(topic.config(), IcebergTopics.LOG_WAIT);
         return TableJob.newBuilder()
                 .putAllConfig(topic.config())
                 .addAllLogs(logs)
                 .setNowMs(now)
                 .setCompacts(log.cleanupPolicy().compacts())
-                .setMayLackTombstones(
-                        behindMillis - heldMillis > log.compaction().deleteRetentionMillis())
+                .setMayLackTombstones(base.getWasPaused()
+                        || behindMillis - heldMillis > log.compaction().deleteRetentionMillis())
                 // A commit that has failed may have been too large for the engine's memory.
                 .setAppendBytesMax(
                         Math.max(COMMIT_BYTES_MIN, settings.commitBytesMax() >> Math.min(failures, Integer.SIZE)))

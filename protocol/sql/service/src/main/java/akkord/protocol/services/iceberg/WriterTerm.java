@@ -14,6 +14,7 @@ import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.iceberg.TableCommand;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metadata.TableChanges;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.sql.SchemaReads;
 import akkord.protocol.services.sql.process.EngineCalls;
@@ -142,7 +143,11 @@ final class WriterTerm {
         Message answer =
                 call.hasFetch() ? await(context.fetch().fetch(call.getFetch())) : TableReply.getDefaultInstance();
         // A fetch names its topic, so this check follows it.
-        if (context.image().topic(topic).isEmpty()) throw new IOException("the topic was deleted");
+        TopicImage image = context.image().topic(topic).orElseThrow(() -> new IOException("the topic was deleted"));
+        if (call.hasFetch()
+                && job.getCompacts()
+                && TableChanges.count(image, true) != job.getBase().getSettingChanges())
+            throw new IOException("the topic's settings have changed during a commit");
         if (call.hasTable()) execute(call.getTable(), job);
         return answer;
     }
