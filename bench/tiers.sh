@@ -3,13 +3,14 @@
 # TIER_STORE names another store, as options of the JVM: "-Dakkord.store.bucket=... -Dakkord.store.endpoint=...".
 
 TIER_PARTITIONS=100
+TIER_SEGMENT_MIB=32
 TIER_SEGMENTS_EACH=${TIER_SEGMENTS_EACH:-10000} # 0 leaves out the heap
 TIER_SENDING="batch.size=131072 linger.ms=5"
 
 tier_command() { "$HOME_OF_AKKORD/bin/akkord" "$@" --server "127.0.0.1:$GRPC_PORT"; }
 
 tier_topic() { # name, whether it is tiered
-  tier_command topic create "$1" --partitions 4 --config "remote.storage.enable=$2" --config segment.bytes=33554432 \
+  tier_command topic create "$1" --partitions 4 --config "remote.storage.enable=$2" --config segment.bytes=$((TIER_SEGMENT_MIB << 20)) \
     --config local.retention.bytes=0 >/dev/null
 }
 
@@ -64,4 +65,22 @@ tiers() {
   result "live heap with $TIER_PARTITIONS partitions" MiB "$WORK/tiers-heap-before"
   result "  with $TIER_SEGMENTS_EACH remote segments each" MiB "$WORK/tiers-heap-loaded"
   result "  when their keepers are idle" MiB "$WORK/tiers-heap-idle"
+}
+
+# A restore of about 56 segments of 8 MiB, from a folder that takes 20 ms for a request and 2 s for a segment.
+restore() {
+  local round way seconds store="-Dakkord.store.folder=$WORK/store -Dakkord.store.prefix=bench-$$/"
+  build_kafka
+  rm -rf "$WORK/store" && mkdir "$WORK/store"
+  AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} $store -Dakkord.store.check-interval=1s" start_broker akkord
+  TIER_SEGMENT_MIB=8 tier_topic stored true
+  KAFKA_RECORDS=440000 send_and_upload stored >/dev/null
+  end TERM "$NODE"
+  for ((round = 1; round <= ROUNDS; round++)); do
+    # shellcheck disable=SC2086 # options are words
+    "$JAVA" -Xmx512m $store -cp "$AKKORD_CP" RestoreSpeed 20 2000 8 >"$WORK/restore"
+    while read -r way seconds; do echo "$seconds" >>"$WORK/restore-$way"; done < <(grep -E '^[a-z]+ [0-9.]+$' "$WORK/restore")
+  done
+  for way in copies unverified verified; do result "restore, $way" s "$WORK/restore-$way"; done
+  rm -rf "$WORK/data" "$WORK/store"
 }
