@@ -115,6 +115,16 @@ class NamedQueriesTest {
     }
 
     @Test
+ void aSubscriptionGetsANoticeForTheRowOfATombstone() {
+ node.write("t", "a={'n':1}", "a=");
+ NamedQuery query = new NamedQuery(node, "SELECT n FROM t");
+ query.statement.clearTarget();
+ query.run();
+
+ assertThat(node.notices).singleElement().asString().contains("1 record", "tombstone");
+ }
+
+    @Test
     void aRecordWhoseResultEndsTheProcessWhileItIsSentIsSkipped() {
         node.write("t", "a={'v':'small'}", "b={'v':'huge'}", "a=");
         NamedQuery query = new NamedQuery(node, "SELECT v FROM t");

@@ -411,6 +411,45 @@ class QueriesTest {
         assertThat(node.rows("SELECT sum(v) FROM t")).containsExactly("99");
     }
 
+    @ParameterizedTest
+ @ValueSource(ints = {0, 99})
+ void aValueHasItsOwnTypeOrANoticeThatNamesCreateTable(int offset) {
+ List<String> values = List.of("9", "'nine'", "true", "[9]");
+ for (String own : values)
+ for (String other : values) {
+ MemoryNode beside = new MemoryNode();
+ for (int i = 0; i < 100; i++) beside.write("t", i == offset ? "own={'v':" + own + "}" : "{'v':" + other + "}");
+ beside.rows("SELECT v FROM t WHERE _key = 'own'");
+ assertThat(beside.notices).as("%s beside %s", own, other).hasSize(own.equals(other) ? 0 : 1).allMatch(notice -> notice.contains("CREATE TABLE"));
+ }
+ }
+
+ @Test
+ void aDeclaredJsonColumnTakesEveryKindOfValue() {
+ node.write("t", "{'v':[9]}", "{'v':9}");
+ node.topic("t").setDeclaredColumns("v json");
+
+ assertThat(node.rows("SELECT v FROM t")).containsExactly("[9]", "9");
+ assertThat(node.notices).isEmpty();
+ }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            count(*) FROM orders; 3; 1
+            n FROM orders WHERE _offset = 2; null; 1
+            count(*) FROM tumble(orders, _timestamp, interval '1 day'); 3; 1
+            count(*) FROM orders a, orders b WHERE a._value IS NULL; 3; 1
+            _key FROM orders WHERE _value IS NULL; a; 0
+            count(*) FROM orders o WHERE o._value IS NOT NULL; 2; 0
+            count(*) FROM latest.orders; 1; 0
+            """)
+ void aTombstoneThatBecomesARowGetsANoticeUnlessTheQueryTestsForIt(String select, String row, int notices) {
+ node.write("orders", "a=");
+
+ assertThat(node.rows("SELECT " + select)).containsExactly(row);
+ assertThat(node.notices).hasSize(notices).allMatch(notice -> notice.matches("1 record .*tombstone.*offset 2."));
+ }
+
     @Test
     void aQuotientIsAnIntegerWhereNoOtherNumberIsValid() {
         assertThat(node.rows("SELECT repeat('x', n / 2) FROM orders")).containsExactly("xx", "xxxx");

@@ -1,5 +1,8 @@
 package akkord.protocol.engine.iceberg;
 
+import akkord.protocol.engine.topic.TombstoneCount;
+import java.util.HashMap;
+import java.util.Map;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.RowSource;
 import akkord.protocol.engine.iceberg.columns.Column;
@@ -130,16 +133,18 @@ public final class TableAndTail {
                 + ParquetSql.read(needed.stream()
                         .map(file -> files.read(file.data().location()))
                         .toList()) + " WHERE " + condition(current.getCommit());
+boolean hasErrors = needed.stream().anyMatch(file -> file.rowsWithError() > 0);
         boolean readsMisfits =
                 table.fields().stream().map(TopicTable.Field::column).anyMatch(isUsed)
-                        && needed.stream().anyMatch(file -> file.rowsWithError() > 0);
+                        && hasErrors;
         String isMisfit = readsMisfits ? "(_error IS NOT NULL)" : "false";
         if (isUsed.test("_key")
                 && duck.value("SELECT 1 FROM (" + stored + ") WHERE _key_bytes IS NOT NULL LIMIT 1") != null)
             throw new Unusable("some keys are not plain text");
         List<PartitionRecords> misfits = misfits(stored + " AND " + isMisfit);
+Map<Integer, Tombstones> tombstones = hasErrors && !readsMisfits ? tombstones(stored) : Map.of();
         RowSource rest = topic.rows(
-                table, count(wanted) - count(covered), problems -> rest(misfits, problems), topic::newProblems);
+                table, count(wanted) - count(covered), problems -> rest(misfits, tombstones, problems), topic::newProblems);
         Schema scalars = new Schema(columns.storedSchema().columns().stream()
                 .filter(column -> column.type().isPrimitiveType())
                 .toList());
@@ -206,6 +211,16 @@ public final class TableAndTail {
         return condition.toString();
     }
 
+private record Tombstones(long count, long firstOffset) {}
+
+ /** Counts the tombstones among these rows, by partition. */
+ private Map<Integer, Tombstones> tombstones(String rows) {
+ Map<Integer, Tombstones> found = new HashMap<>();
+ duck.query("SELECT _partition, count(*), min(_offset) FROM (" + rows + ") WHERE _error IS NOT NULL AND _value IS NULL AND coalesce(epoch_ms(_timestamp), -1) BETWEEN " + range.timesMillis().from() + " AND " + (range.timesMillis().below() - 1) + " GROUP BY 1",
+ row -> found.put(row.getInt(1), new Tombstones(row.getLong(2), row.getLong(3))));
+ return found;
+ }
+
     /** Returns the records of these rows, by partition. */
     private List<PartitionRecords> misfits(String rows) throws Unusable {
         if (duck.value("SELECT 1 FROM (" + rows + " LIMIT " + (MISFITS_MAX + 1) + ") HAVING count(*) > " + MISFITS_MAX
@@ -240,16 +255,20 @@ public final class TableAndTail {
     }
 
     /** Reads each partition's records before the table, its misfits, and its tail. */
-    private RecordCursor rest(List<PartitionRecords> misfits, Problems problems) {
+    private RecordCursor rest(List<PartitionRecords> misfits, Map<Integer, Tombstones> tombstones, Problems problems) {
         List<Supplier<RecordCursor>> cursors = new ArrayList<>();
         for (PartitionRecords part : misfits) {
             ReadRange one = range.withPartitions(partition -> partition == part.getPartition());
             Span inTable = covered.get(part.getPartition());
             cursors.add(() -> topic.cursor(one.withOffsets(new Span(0, inTable.from())), problems));
-            cursors.add(() -> new ListCursor(List.of(part)));
+            cursors.add(() -> {
+ Tombstones found = tombstones.getOrDefault(part.getPartition(), new Tombstones(0, 0));
+ problems.add(TombstoneCount.notice(topic.name()), found.count(), part.getPartition(), found.firstOffset());
+ return new ListCursor(List.of(part));
+ });
             cursors.add(() -> topic.cursor(one.withOffsets(new Span(inTable.below(), Long.MAX_VALUE)), problems));
         }
-        return new ChainedCursor(cursors);
+        return new TombstoneCount(new ChainedCursor(cursors), problems);
     }
 
     private static long count(List<Span> spans) {

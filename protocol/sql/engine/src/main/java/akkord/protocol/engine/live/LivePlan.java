@@ -46,6 +46,8 @@ final class LivePlan {
     final boolean hasOrigin;
     /** Whether a tombstone is a row, as it is at rest, and not a delete. */
     final boolean readsTombstones;
+ /** Whether such a row gets a notice, because the query does not test for it. */
+ final boolean reportsTombstones;
     /** Whether the key of the written records is that of their source's. */
     final boolean keepsKeys;
 
@@ -91,6 +93,7 @@ final class LivePlan {
                         query,
                         node -> Trees.type(node).equals("OPERATOR_IS_NULL")
                                 && Trees.columnName(node.at("/children/0")).equals("_value"));
+ reportsTombstones = readsTombstones && !streams.stream().allMatch(TableReference::testsForTombstones);
 
         List<TableReference> joined =
                 tables.stream().filter(table -> !streams.contains(table)).toList();

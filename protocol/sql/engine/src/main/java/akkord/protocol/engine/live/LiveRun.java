@@ -1,5 +1,6 @@
 package akkord.protocol.engine.live;
 
+import akkord.protocol.engine.topic.TombstoneCount;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.plan.WindowCall;
@@ -340,11 +341,9 @@ final class LiveRun {
                     remark(
                             "a tombstone, which totals and windows leave out; read latest."
                                     + Lexer.quoteName(position.getTopic()) + " to have it delete its key's row",
-                            batch.stream()
-                                    .flatMap(part -> part.getRecordsList().stream())
-                                    .filter(record -> !record.hasValue())
-                                    .count());
+                            tombstones(batch));
             }
+if (plan.reportsTombstones) remark(TombstoneCount.notice(position.getTopic()), tombstones(batch));
             if (readers.size() > 1) source.batch().load(List.of());
             isTableStale = true;
         }
@@ -430,6 +429,11 @@ final class LiveRun {
             refreshedNanos = System.nanoTime();
         }
     }
+
+private static long tombstones(List<PartitionRecords> batch) { return batch.stream()
+                                    .flatMap(part -> part.getRecordsList().stream())
+                                    .filter(record -> !record.hasValue())
+                                    .count(); }
 
     private static PartitionRecords withoutTombstones(PartitionRecords part) {
         if (part.getRecordsList().stream().allMatch(FetchedRecord::hasValue)) return part;

@@ -312,7 +312,7 @@ public final class Planner {
     }
 
     private String select(TableReference reference, TopicSnapshot topic, TopicTable table, ReadRange range) {
-        String scan = duck.register(reference.isLatest() ? topic.latestRows(table, range) : topic.rows(table, range));
+        String scan = duck.register(reference.isLatest() ? topic.latestRows(table, range) : topic.rows(table, range, !reference.testsForTombstones()));
         return reference.isLatest() && !topic.isLookup(range)
                 ? TopicTable.latest(table.select(scan, column -> true))
                 : table.select(scan);

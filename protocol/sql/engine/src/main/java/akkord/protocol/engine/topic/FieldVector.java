@@ -14,6 +14,7 @@ import org.duckdb.DuckDBWritableVector;
 final class FieldVector {
 
     private final FieldType type;
+private final boolean isInferred;
     private final String misfit;
     private final String rounded;
     private boolean isRounded;
@@ -26,13 +27,16 @@ final class FieldVector {
 
     FieldVector(TopicTable.Field field, int rows) {
         type = field.type();
+isInferred = field.isInferred();
         present = new boolean[rows];
         numbers = new long[rows];
         texts = new byte[rows][];
         misfit = "a field \"" + field.name() + "\" that is not "
-                + (type.kind() == FieldType.Kind.TEXT
-                        ? "a string, and is read as its JSON text"
-                        : "of the type " + ResultType.of(type.sql()).element().longName() + ", and is read as NULL");
+                + switch (type.kind()) {
+ case TEXT -> "a string, and is read as its JSON text";
+ case JSON -> "an object or an array, and is read as json";
+ default -> "of the type " + ResultType.of(type.sql()).element().longName() + ", and is read as NULL";
+ } + (isInferred ? "; other records gave the column its type, and CREATE TABLE can declare another" : "");
         rounded = "a field \"" + field.name() + "\" with more digits than double precision holds, which is rounded";
     }
 
@@ -71,7 +75,7 @@ final class FieldVector {
                                 : value.getText().getBytes(UTF_8));
                 yield token == JsonToken.VALUE_STRING;
             }
-            case JSON, JSONB -> set(row, raw(value, json));
+            case JSON, JSONB -> set(row, raw(value, json)) && (token.isStructStart() || !isInferred);
         };
     }
 

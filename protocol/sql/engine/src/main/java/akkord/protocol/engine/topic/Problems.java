@@ -33,7 +33,7 @@ public final class Problems {
     }
 
     /** @param offset of the first of these records */
-    synchronized void add(String what, long records, int partition, long offset) {
+    public synchronized void add(String what, long records, int partition, long offset) {
         if (records == 0) return;
         Count count = counts.computeIfAbsent(what, added -> new Count());
         if (count.records == 0) count.first = " (first in partition " + partition + " at offset " + offset + ")";

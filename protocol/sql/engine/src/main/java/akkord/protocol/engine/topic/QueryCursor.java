@@ -23,6 +23,8 @@ final class QueryCursor implements RecordCursor {
 
     private static final int NONE = 0;
     private static final int RESPONSE_BYTES = 512 << 10;
+ /** Stands for a record that is only counted, and is no tombstone. */
+ private static final FetchedRecord OMITTED = FetchedRecord.newBuilder().setValue(ByteString.EMPTY).build();
 
     private final SessionLink link;
     private final String topic;
@@ -77,7 +79,8 @@ final class QueryCursor implements RecordCursor {
             receive();
         }
         recordsLeft--;
-        return records.next().getRecord();
+        FoundRecord found = records.next();
+return found.hasRecord() ? found.getRecord() : OMITTED;
     }
 
     @Override

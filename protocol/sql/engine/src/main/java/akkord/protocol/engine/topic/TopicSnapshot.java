@@ -276,8 +276,9 @@ public final class TopicSnapshot {
         return survey;
     }
 
-    public RowSource rows(TopicTable table, ReadRange wanted) {
-        return rows(table, wanted, false);
+    /** Returns a row for each record in the range, also for a tombstone. */
+ public RowSource rows(TopicTable table, ReadRange wanted, boolean reportsTombstones) {
+        return rows(table, estimate(wanted), counted -> reportsTombstones ? new TombstoneCount(cursor(wanted, counted), counted) : cursor(wanted, counted), this::newProblems);
     }
 
     /**
@@ -289,20 +290,20 @@ public final class TopicSnapshot {
             List<PartitionRecords> found = lookUp(wanted);
             return rows(table, 1, counted -> new ListCursor(found), this::newProblems);
         }
-        return rows(table, wanted, state.hasCompactionLagMs());
-    }
-
-    private RowSource rows(TopicTable table, ReadRange wanted, boolean readsTail) {
         ReadRange range = lookedUp(wanted);
         List<Span> part = within(spans(), range);
-        long estimate = !range.keys().isEmpty() ? range.keys().size() : Math.min(range.recordsMax(), count(part));
         return new RecordRows(
                 table,
                 decoder,
-                estimate,
-                counted -> new QueryCursor(link, name(), part, range, readsTail, scans, counted),
+estimate(wanted),
+                counted -> new QueryCursor(link, name(), part, range, state.hasCompactionLagMs(), scans, counted),
                 this::newProblems);
     }
+
+ private long estimate(ReadRange wanted) {
+ ReadRange range = lookedUp(wanted);
+ return !range.keys().isEmpty() ? range.keys().size() : Math.min(range.recordsMax(), count(spans(range)));
+ }
 
     /** For records beyond this snapshot. */
     public RowSource rows(

@@ -176,10 +176,11 @@ final class TopicReads implements EngineCalls {
         return query;
     }
 
+/** Empties all records but the tombstones, for which the engine gives a notice. */
     private static QueryResponse emptied(QueryResponse response) {
         return response.toBuilder()
                 .clearRecords()
-                .addAllRecords(Collections.nCopies(response.getRecordsCount(), FoundRecord.getDefaultInstance()))
+                .addAllRecords(response.getRecordsList().stream().map(found -> found.getRecord().hasValue() ? FoundRecord.getDefaultInstance() : found).toList())
                 .build();
     }
 
