@@ -466,6 +466,10 @@ public final class TreeDialect {
             Trees.replace(clock, duck.parseExpression("CAST(" + now + " AS " + clockType(clock) + ")"));
     }
 
+    public static boolean usesClock(ObjectNode query) {
+        return Trees.any(query, node -> !clockType(node).isEmpty());
+    }
+
     private static String clockType(JsonNode node) {
         boolean isBare =
                 Trees.columnPath(node).size() == 1 && !Trees.columnName(node).equals("now");

@@ -1,5 +1,7 @@
 package akkord.protocol.engine.live;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.topic.ListCursor;
@@ -35,6 +37,7 @@ final class BatchTable {
     private final String select;
     private List<PartitionRecords> batch = List.of();
     private Problems problems;
+private Set<String> measured = Set.of();
 
     /** @param shape turns the query for the wanted columns into that for the table */
     BatchTable(
@@ -59,14 +62,20 @@ final class BatchTable {
         return name;
     }
 
+/** Surveys the digits of these columns in every batch. Totals are not computed again, so a later type must fit all earlier numbers. */
+ void measureNumbers(Predicate<String> columns) {
+ measured = table.fields().stream().filter(field -> field.isJsonNumber() && columns.test(field.column())).map(TopicTable.Field::name).collect(Collectors.toSet());
+ }
+
     /** Returns the values that did not fit. @throws ColumnsChanged before any row is used */
     Problems load(List<PartitionRecords> records) {
         batch = records;
         problems = new Problems(topic.name());
         duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS " + select);
         batch = List.of();
-        if (problems.records() == 0 && !topic.survey().hasPlaceholderColumn()) return problems;
-        topic.survey().widen(records);
+boolean mayChange = problems.records() > 0 || topic.survey().hasPlaceholderColumn();
+ if (records.isEmpty() || (!mayChange && measured.isEmpty())) return problems;
+ topic.survey().widen(records, field -> mayChange || measured.contains(field));
         if (!topic.table().equals(table)) throw new ColumnsChanged(topic.survey());
         return problems;
     }

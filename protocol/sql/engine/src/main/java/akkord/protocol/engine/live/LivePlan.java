@@ -120,6 +120,7 @@ final class LivePlan {
                     keyColumn.isEmpty() && select.equals(query) && selects.hasIndependentGroups(select);
             return new Totals(duck, Partials.ofGroups(selects, select, Totals.DUE), rows, areGroupsApart);
         });
+if (totals.isPresent()) sources.forEach(source -> source.batch().measureNumbers(used));
         hasOrigin = target.isPresent() && !keepsOldResults && !isTable && selects.addOrigin(query, streams);
         result = new ResultTable(selects, planner, fatal, query, grouping);
     }
@@ -273,6 +274,7 @@ final class LivePlan {
 
     /** -1 if the result has no such column. */
     int indexOf(String column) {
+for (int i = 0; i < columns.size(); i++) if (columns.get(i).name().equals(column)) return i;
         for (int i = 0; i < columns.size(); i++) if (columns.get(i).name().equalsIgnoreCase(column)) return i;
         return -1;
     }

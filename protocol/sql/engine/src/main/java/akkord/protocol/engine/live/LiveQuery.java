@@ -1,5 +1,6 @@
 package akkord.protocol.engine.live;
 
+import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.plan.Planner;
@@ -76,18 +77,14 @@ public final class LiveQuery {
             if (!columns.equals(announced))
                 link.respond(SqlResponse.newBuilder().setColumns(columns));
             announced = columns;
-            for (SqlNotice notice : planner.notices()) {
-                link.respond(SqlResponse.newBuilder().setNotice(notice));
-                checkpoint = checkpoint.toBuilder()
-                        .setLastNotice(notice.getMessage())
-                        .build();
-            }
+for (SqlNotice notice : planner.notices()) checkpoint = warn(checkpoint, notice.getMessage());
+ if (plan.tableKey.isPresent() && TreeDialect.usesClock(query)) checkpoint = warn(checkpoint, "the query reads the clock only when records arrive, so its table does not change as time passes; for a moving period use hop(...)");
             if (!statement.getRequest().getDescribeOnly()) {
                 if (plan.tableKey.isPresent())
                     output.loadTable(planner.settledLatest(
                             statement.getTarget().getResults().getName()));
-                plan.totals.ifPresent(totals ->
-                        totals.load(planner.settledLatest(statement.getTarget().getStateTopic())));
+                if (plan.totals.isPresent() && !plan.totals.get().load(planner.settledLatest(statement.getTarget().getStateTopic())))
+ checkpoint = warn(checkpoint, "a column has a new type, and the stored totals and keys that do not fit it are rounded or NULL; ALTER LIVE QUERY with start = 'earliest' computes them again");
                 LiveRun.End end = new LiveRun(duck, link, plan, statement, output, bound.skipped(), checkpoint)
                         .untilColumnsChange();
                 checkpoint = end.checkpoint();
@@ -100,6 +97,12 @@ public final class LiveQuery {
             }
         }
     }
+
+/** Sends a notice, and returns the checkpoint with it as its last. */
+ private LiveCheckpoint warn(LiveCheckpoint checkpoint, String message) {
+ link.respond(SqlResponse.newBuilder().setNotice(SqlNotice.newBuilder().setMessage(message)));
+ return checkpoint.toBuilder().setLastNotice(message).build();
+ }
 
     private record Bound(LivePlan plan, Skipped skipped, LiveOutput output) {}
 
@@ -126,7 +129,7 @@ public final class LiveQuery {
 
     private Optional<Bound> tryToBind(ObjectNode query) {
         try {
-            return Optional.of(bind(query));
+            return Optional.of(planner.withValidLiterals(() -> bind(query)));
         } catch (DuckSession.Failed failed) {
             if (!planner.explain(failed).state().code().matches("[24]2.*")) throw failed;
         } catch (SqlFailure failure) {

@@ -52,20 +52,36 @@ final class Totals {
                         .toList();
     }
 
-    /** @param saved a query for the latest records of the totals' topic */
-    void load(String saved) {
+    /**
+     * Reads the stored totals. Returns whether they are unchanged: one that does not fit its column's new type is rounded or NULL.
+     *
+     * @param saved a query for the latest records of the totals' topic
+     */
+    boolean load(String saved) {
         StringJoiner values = new StringJoiner(", ");
-        for (int i = 0; i < columns.size(); i++)
-            values.add("CAST(json_extract_string(_value, " + i + ") AS "
-                    + columns.get(i).type() + ")");
-        duck.execute("INSERT INTO " + TABLE + " SELECT " + values + ", _key, false FROM (" + saved + ")");
+        StringJoiner isChanged = new StringJoiner(" OR ");
+        for (int i = 0; i < columns.size(); i++) {
+            String text = "json_extract_string(_value, " + i + ")";
+            String value = "TRY_CAST(" + text + " AS " + columns.get(i).type() + ")";
+            values.add(value);
+            isChanged.add("(" + text + " IS NOT NULL AND " + value + " IS NULL)");
+            if (columns.get(i).type().matches(NUMBERS))
+                isChanged.add("TRY_CAST(" + text + " AS DECIMAL(38,18)) <> TRY_CAST(CAST(" + value + " AS VARCHAR) AS DECIMAL(38,18))");
+        }
+        duck.execute("CREATE OR REPLACE TEMP TABLE __saved AS SELECT _key, _value FROM (" + saved + ")");
+        duck.execute("INSERT INTO " + TABLE + " SELECT " + values + ", _key, false FROM __saved");
+        boolean isExact = duck.value("SELECT 1 FROM __saved WHERE " + isChanged + " LIMIT 1") == null;
+        duck.execute("DROP TABLE __saved");
+        return isExact;
     }
 
     /** Adds the present batch. If that fails, nothing has changed. */
     void add() {
         duck.execute("CREATE OR REPLACE TEMP TABLE __added AS " + ofBatch);
+        // A new type can give several rows one key, as "" and "n/a" both become NULL. Only one of them is replaced.
+ String oneOfEachKey = " QUALIFY row_number() OVER (" + (partials.keyNames().isEmpty() ? "" : "PARTITION BY " + String.join(", ", partials.keyNames())) + ") = 1";
         String both = "SELECT * EXCLUDE (__unsaved) FROM " + TABLE + " t SEMI JOIN __added a ON "
-                + same(partials.keyNames()) + " UNION ALL SELECT *, NULL FROM __added";
+                + same(partials.keyNames()) + oneOfEachKey + " UNION ALL SELECT *, NULL FROM __added";
         String bytes = columns.stream()
                 .filter(column -> !column.type().matches(NUMBERS + "|INTEGER"))
                 .map(column -> " + coalesce(strlen(CAST(" + column.name() + " AS VARCHAR)), 0)")

@@ -47,7 +47,7 @@ final class ImplicitRounding {
         return type.path("id").asText().equals("DECIMAL");
     }
 
-    private static boolean isImplicit(JsonNode cast) {
+    static boolean isImplicit(JsonNode cast) {
         return !cast.at("/function_data/try_cast").asBoolean();
     }
 

@@ -56,6 +56,7 @@ public final class Planner {
 
     private final Set<String> bareNames = new HashSet<>();
     private boolean needsIntegers;
+private boolean checksLiterals;
     private boolean hasDivision;
     private boolean hasDecimals;
     private boolean mayBeBinary;
@@ -160,6 +161,12 @@ public final class Planner {
         }
     }
 
+/** Binds a query, and fails if a quoted constant does not fit its column's type. DuckDB alone would fail only at each row. */
+ public <T> T withValidLiterals(Supplier<T> bind) {
+ checksLiterals = true;
+ try { return bind.get(); } finally { checksLiterals = false; }
+ }
+
     /** Makes the query's column references name their topics' fields. */
     public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) {
         ColumnNames.Findings found = ColumnNames.resolve(
@@ -186,6 +193,7 @@ public final class Planner {
     /** Returns the columns of the query that was last resolved, and checks its casts for {@link #notices}. */
     public List<DuckSession.Column> describe(String sql) {
         List<DuckSession.Column> columns = duck.describe(sql);
+if (checksLiterals) QuotedConstants.check(duck, sql);
         JsonNode plan = hasDecimals || mayDivideDecimals ? ImplicitRounding.plan(duck, sql) : Trees.object();
         roundsDecimals = hasDecimals && ImplicitRounding.isIn(plan);
         dividesAsDoubles = mayDivideDecimals && ImplicitRounding.dividesAsDoubles(plan);

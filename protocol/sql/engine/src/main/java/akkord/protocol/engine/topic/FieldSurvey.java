@@ -2,6 +2,7 @@ package akkord.protocol.engine.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.function.Predicate;
 import akkord.protocol.grpc.engine.FieldSummary;
 import akkord.protocol.grpc.engine.FieldSummary.Kind;
 import akkord.protocol.grpc.engine.FieldSummaryOrBuilder;
@@ -64,7 +65,7 @@ public final class FieldSurvey {
 
     /** Records may come in any order: within a partition the offset says which is first, and between partitions the timestamp. */
     void add(int partition, FetchedRecord record) {
-        add(partition, record, true);
+        add(partition, record, true, name -> true);
     }
 
     private static boolean isEarlier(int partition, FetchedRecord record, FieldSummary.Builder field) {
@@ -74,10 +75,10 @@ public final class FieldSurvey {
     }
 
     /** For a live query: adds new fields and makes room for more digits, but changes no column's kind. */
-    public void widen(List<PartitionRecords> batch) {
+    public void widen(List<PartitionRecords> batch, Predicate<String> wanted) {
         narrower = summaries().stream().collect(Collectors.toMap(FieldSummary::getName, field -> field));
         for (PartitionRecords part : batch)
-            part.getRecordsList().forEach(record -> add(part.getPartition(), record, false));
+            part.getRecordsList().forEach(record -> add(part.getPartition(), record, false, wanted));
     }
 
     /** Returns the fields to which the last {@link #widen} has given a column or another type. */
@@ -116,12 +117,13 @@ public final class FieldSurvey {
         return field.getKind();
     }
 
-    private void add(int partition, FetchedRecord record, boolean mayChangeKinds) {
+    private void add(int partition, FetchedRecord record, boolean mayChangeKinds, Predicate<String> wanted) {
         hasEncodedKeys = hasEncodedKeys || decoder.key(record) != null;
         RecordDecoder.Decoded decoded = decoder.value(record);
         byte[] json = decoded == null ? record.getValue().toByteArray() : decoded.json();
         seen.clear();
-        if (json == null || !JsonObjects.read(json, this::see)) return;
+JsonObjects.FieldReader reader = (name, value) -> { if (wanted.test(name)) see(name, value); };
+if (json == null || !JsonObjects.read(json, reader)) return;
         if (decoded != null) writerSchemas.add(Integer.toString(decoded.schema()));
         for (Seen value : seen) {
             FieldSummary.Builder field = field(value.name());
