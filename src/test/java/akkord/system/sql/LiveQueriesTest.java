@@ -2,8 +2,6 @@ package akkord.system.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.common.TopicPartition;
 import akkord.client.Admin;
 import akkord.client.ProducerRecord;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
@@ -18,6 +16,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -343,21 +343,24 @@ class LiveQueriesTest {
     }
 
     @Test
- void alterKeepsTheFractionOfATotalWhoseRecordsAreGone() throws Exception {
- node.topic("gratuities", "{'n':1}");
- Rows.run(sql, "CREATE LIVE QUERY gratuity_sum AS SELECT sum(n) AS v FROM gratuities");
- node.write(List.of(ProducerRecord.of("gratuities", "{\"n\":0.5}")));
- awaitRows("SELECT v FROM gratuity_sum", "1.5");
- try (var admin = org.apache.kafka.clients.admin.Admin.create(Map.of("bootstrap.servers", node.process.kafkaServer()))) {
- admin.deleteRecords(Map.of(new TopicPartition("gratuities", 0), RecordsToDelete.beforeOffset(2))).all().get();
- }
+    void alterKeepsTheFractionOfATotalWhoseRecordsAreGone() throws Exception {
+        node.topic("gratuities", "{'n':1}");
+        Rows.run(sql, "CREATE LIVE QUERY gratuity_sum AS SELECT sum(n) AS v FROM gratuities");
+        node.write(List.of(ProducerRecord.of("gratuities", "{\"n\":0.5}")));
+        awaitRows("SELECT v FROM gratuity_sum", "1.5");
+        try (var admin =
+                org.apache.kafka.clients.admin.Admin.create(Map.of("bootstrap.servers", node.process.kafkaServer()))) {
+            admin.deleteRecords(Map.of(new TopicPartition("gratuities", 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+        }
 
- Rows.run(sql, "ALTER LIVE QUERY gratuity_sum WITH (lateness = '1 second')");
- node.write(List.of(ProducerRecord.of("gratuities", "{\"n\":1}")));
+        Rows.run(sql, "ALTER LIVE QUERY gratuity_sum WITH (lateness = '1 second')");
+        node.write(List.of(ProducerRecord.of("gratuities", "{\"n\":1}")));
 
- awaitRows("SELECT v FROM gratuity_sum", "2.5");
- Rows.run(sql, "DROP LIVE QUERY gratuity_sum");
- }
+        awaitRows("SELECT v FROM gratuity_sum", "2.5");
+        Rows.run(sql, "DROP LIVE QUERY gratuity_sum");
+    }
 
     @Test
     void alterRefusesToGoOnFromTotalsThatAreGoneOrMeanSomethingElse() throws Exception {

@@ -85,8 +85,11 @@ class TopicTablesTest {
                         type -> assertThat(type).contains("1 record", "\"n\"", "bigint", "offset 2"),
                         json -> assertThat(json).contains("3 records", "not a JSON object", "offset 3"),
                         utf8 -> assertThat(utf8).contains("1 record", "not UTF-8", "offset 6"),
- deleted -> assertThat(deleted).contains("1 record", "tombstone", "offset 7"));
- assertThat(Rows.warnings(sql, "SELECT count(*) FROM bad")).singleElement().asString().contains("1 record", "tombstone", "offset 7");
+                        deleted -> assertThat(deleted).contains("1 record", "tombstone", "offset 7"));
+        assertThat(Rows.warnings(sql, "SELECT count(*) FROM bad"))
+                .singleElement()
+                .asString()
+                .contains("1 record", "tombstone", "offset 7");
         assertThat(Rows.of(sql, "SELECT _value FROM bad WHERE _offset = 6")).containsExactly("\\x7bff7d");
         assertThat(Rows.warnings(sql, "SELECT count(*) FROM tumble(bad, n, interval '1 second')"))
                 .anyMatch(message -> message.contains("6 records") && message.contains("no valid time"));

@@ -2,7 +2,6 @@ package akkord.protocol.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import akkord.protocol.grpc.engine.LiveWork;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Named live queries, with restarts from their checkpoints. */
@@ -116,70 +116,72 @@ class NamedQueriesTest {
     }
 
     @Test
- void aSubscriptionGetsANoticeForTheRowOfATombstone() {
- node.write("t", "a={'n':1}", "a=");
- NamedQuery query = new NamedQuery(node, "SELECT n FROM t");
- query.statement.clearTarget();
- query.run();
+    void aSubscriptionGetsANoticeForTheRowOfATombstone() {
+        node.write("t", "a={'n':1}", "a=");
+        NamedQuery query = new NamedQuery(node, "SELECT n FROM t");
+        query.statement.clearTarget();
+        query.run();
 
- assertThat(node.notices).singleElement().asString().contains("1 record", "tombstone");
- }
+        assertThat(node.notices).singleElement().asString().contains("1 record", "tombstone");
+    }
 
     @Test
- void totalsOfPlaceholdersGoOnWhenTheFirstNumberComes() {
- node.write("t", "{'v':'n/a'}", "{'v':''}");
- NamedQuery query = new NamedQuery(node, "SELECT v, count(*), max(v) FROM t GROUP BY v");
- query.run(writing("t", "{'v':9}"), writing("t", "{}"));
- query.run(writing("t", "{}"));
+    void totalsOfPlaceholdersGoOnWhenTheFirstNumberComes() {
+        node.write("t", "{'v':'n/a'}", "{'v':''}");
+        NamedQuery query = new NamedQuery(node, "SELECT v, count(*), max(v) FROM t GROUP BY v");
+        query.run(writing("t", "{'v':9}"), writing("t", "{}"));
+        query.run(writing("t", "{}"));
 
- assertThat(node.rows("SELECT v, count, max FROM out ORDER BY 1")).containsExactly("9|1|9", "null|4|null");
- assertThat(query.statement.getCheckpoint().getLastNotice()).contains("new type");
- }
+        assertThat(node.rows("SELECT v, count, max FROM out ORDER BY 1")).containsExactly("9|1|9", "null|4|null");
+        assertThat(query.statement.getCheckpoint().getLastNotice()).contains("new type");
+    }
 
- @ParameterizedTest
- @CsvSource({"0.5, 0.125, 9007199254740993, 9007199254740993.625", "1, 9007199254740992, 0.5, 9007199254740993.5"})
- void totalsKeepTheirDigitsWhenTheirColumnWidens(String first, String second, String third, String sum) {
- node.write("t", "{'n':" + first + "}");
- new NamedQuery(node, "SELECT sum(n) FROM t").run(writing("t", "{'n':" + second + "}"), writing("t", "{'n':" + third + "}"));
+    @ParameterizedTest
+    @CsvSource({"0.5, 0.125, 9007199254740993, 9007199254740993.625", "1, 9007199254740992, 0.5, 9007199254740993.5"})
+    void totalsKeepTheirDigitsWhenTheirColumnWidens(String first, String second, String third, String sum) {
+        node.write("t", "{'n':" + first + "}");
+        new NamedQuery(node, "SELECT sum(n) FROM t")
+                .run(writing("t", "{'n':" + second + "}"), writing("t", "{'n':" + third + "}"));
 
- assertThat(node.read("out")).endsWith("out={'sum':" + sum + "}");
- }
+        assertThat(node.read("out")).endsWith("out={'sum':" + sum + "}");
+    }
 
- @Test
- void totalsThatADeclarationRoundsGetANotice() {
- node.write("t", "{'n':0.5}");
- NamedQuery query = new NamedQuery(node, "SELECT max(n) FROM t");
- query.run();
- query.statement.getCheckpointBuilder().getColumnsBuilder(0).setDeclaredColumns("n bigint");
- query.run();
+    @Test
+    void totalsThatADeclarationRoundsGetANotice() {
+        node.write("t", "{'n':0.5}");
+        NamedQuery query = new NamedQuery(node, "SELECT max(n) FROM t");
+        query.run();
+        query.statement.getCheckpointBuilder().getColumnsBuilder(0).setDeclaredColumns("n bigint");
+        query.run();
 
- assertThat(node.notices).singleElement().asString().contains("rounded");
- }
+        assertThat(node.notices).singleElement().asString().contains("rounded");
+    }
 
- @ParameterizedTest
- @ValueSource(strings = {"500", "false", "{'a':1}"})
- void aColumnOfNullsThatIsComparedWithATextStaysText(String odd) {
- node.write("t", "{'code':null}");
- new NamedQuery(node, "SELECT code FROM t WHERE code = 'timeout'").run(writing("t", "{'code':" + odd + "}"), writing("t", "{'code':'timeout'}"));
+    @ParameterizedTest
+    @ValueSource(strings = {"500", "false", "{'a':1}"})
+    void aColumnOfNullsThatIsComparedWithATextStaysText(String odd) {
+        node.write("t", "{'code':null}");
+        new NamedQuery(node, "SELECT code FROM t WHERE code = 'timeout'")
+                .run(writing("t", "{'code':" + odd + "}"), writing("t", "{'code':'timeout'}"));
 
- assertThat(node.read("out")).containsExactly("{'code':'timeout'}");
- }
+        assertThat(node.read("out")).containsExactly("{'code':'timeout'}");
+    }
 
- @Test
- void aTableThatReadsTheClockGetsANotice() {
- node.write("t", "{}");
- new NamedQuery(node, "SELECT count(*) FROM t WHERE _timestamp > now() - interval '1 hour'").run();
+    @Test
+    void aTableThatReadsTheClockGetsANotice() {
+        node.write("t", "{}");
+        new NamedQuery(node, "SELECT count(*) FROM t WHERE _timestamp > now() - interval '1 hour'").run();
 
- assertThat(node.notices).singleElement().asString().contains("clock");
- }
+        assertThat(node.notices).singleElement().asString().contains("clock");
+    }
 
- @Test
- void aTablesKeyIsTheColumnOfExactlyThatName() {
- node.write("t", "{'g':'a'}", "{'g':'b'}");
- new NamedQuery(node, "SELECT count(*) AS \"G\", g FROM t GROUP BY 2").run();
+    @Test
+    void aTablesKeyIsTheColumnOfExactlyThatName() {
+        node.write("t", "{'g':'a'}", "{'g':'b'}");
+        new NamedQuery(node, "SELECT count(*) AS \"G\", g FROM t GROUP BY 2").run();
 
- assertThat(node.rows("SELECT _key FROM out ORDER BY 1")).containsExactly("a", "b");
- }
+        assertThat(node.rows("SELECT _key FROM out ORDER BY 1")).containsExactly("a", "b");
+    }
 
     @Test
     void aRecordWhoseResultEndsTheProcessWhileItIsSentIsSkipped() {

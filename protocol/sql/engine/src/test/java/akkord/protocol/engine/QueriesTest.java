@@ -412,26 +412,45 @@ class QueriesTest {
     }
 
     @ParameterizedTest
- @ValueSource(ints = {0, 99})
- void aValueHasItsOwnTypeOrANoticeThatNamesCreateTable(int offset) {
- List<String> values = List.of("9", "'nine'", "true", "[9]");
- for (String own : values)
- for (String other : values) {
- MemoryNode beside = new MemoryNode();
- for (int i = 0; i < 100; i++) beside.write("t", i == offset ? "own={'v':" + own + "}" : "{'v':" + other + "}");
- beside.rows("SELECT v FROM t WHERE _key = 'own'");
- assertThat(beside.notices).as("%s beside %s", own, other).hasSize(own.equals(other) ? 0 : 1).allMatch(notice -> notice.contains("CREATE TABLE"));
- }
- }
+    @ValueSource(ints = {0, 99})
+    void aValueHasItsOwnTypeOrANoticeThatNamesCreateTable(int offset) {
+        List<String> values = List.of("9", "'nine'", "true", "[9]");
+        for (String own : values)
+            for (String other : values) {
+                MemoryNode beside = new MemoryNode();
+                for (int i = 0; i < 100; i++)
+                    beside.write("t", i == offset ? "own={'v':" + own + "}" : "{'v':" + other + "}");
+                beside.rows("SELECT v FROM t WHERE _key = 'own'");
+                assertThat(beside.notices)
+                        .as("%s beside %s", own, other)
+                        .hasSize(own.equals(other) ? 0 : 1)
+                        .allMatch(notice -> notice.contains("CREATE TABLE"));
+            }
+    }
 
- @Test
- void aDeclaredJsonColumnTakesEveryKindOfValue() {
- node.write("t", "{'v':[9]}", "{'v':9}");
- node.topic("t").setDeclaredColumns("v json");
+    @Test
+    void declaredColumnsTakeTheUsualSpellingsOfIntegersAndOffsets() {
+        node.write(
+                "t",
+                "{'n':5.0,'t':'1970-01-01 02:00:01+02'}",
+                "{'n':1e3,'t':'1970-01-01T02:30:02.000+0230'}",
+                "{'n':0.5,'t':'1970-01-01T02:30:03+02:30'}",
+                "{'n':1e-999999999,'t':'1970-02-30T00:00:00Z'}");
+        node.topic("t").setDeclaredColumns("n bigint, t timestamptz");
 
- assertThat(node.rows("SELECT v FROM t")).containsExactly("[9]", "9");
- assertThat(node.notices).isEmpty();
- }
+        assertThat(node.rows("SELECT n, epoch_ms(t) FROM t"))
+                .containsExactly("5|1000", "1000|2000", "null|3000", "null|null");
+        assertThat(node.notices).hasSize(2);
+    }
+
+    @Test
+    void aDeclaredJsonColumnTakesEveryKindOfValue() {
+        node.write("t", "{'v':[9]}", "{'v':9}");
+        node.topic("t").setDeclaredColumns("v json");
+
+        assertThat(node.rows("SELECT v FROM t")).containsExactly("[9]", "9");
+        assertThat(node.notices).isEmpty();
+    }
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
@@ -443,12 +462,12 @@ class QueriesTest {
             count(*) FROM orders o WHERE o._value IS NOT NULL; 2; 0
             count(*) FROM latest.orders; 1; 0
             """)
- void aTombstoneThatBecomesARowGetsANoticeUnlessTheQueryTestsForIt(String select, String row, int notices) {
- node.write("orders", "a=");
+    void aTombstoneThatBecomesARowGetsANoticeUnlessTheQueryTestsForIt(String select, String row, int notices) {
+        node.write("orders", "a=");
 
- assertThat(node.rows("SELECT " + select)).containsExactly(row);
- assertThat(node.notices).hasSize(notices).allMatch(notice -> notice.matches("1 record .*tombstone.*offset 2."));
- }
+        assertThat(node.rows("SELECT " + select)).containsExactly(row);
+        assertThat(node.notices).hasSize(notices).allMatch(notice -> notice.matches("1 record .*tombstone.*offset 2."));
+    }
 
     @Test
     void aQuotientIsAnIntegerWhereNoOtherNumberIsValid() {

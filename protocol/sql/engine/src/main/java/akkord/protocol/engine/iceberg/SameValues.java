@@ -18,7 +18,7 @@ final class SameValues {
      */
     static Optional<String> expression(TopicTable.Field field, List<Column> columns) {
         // Only the log's scan reports the scalars in a column that other records have made json.
- if (field.isInferred() && field.type().kind() == FieldType.Kind.JSON) return Optional.empty();
+        if (field.isInferred() && field.type().kind() == FieldType.Kind.JSON) return Optional.empty();
         if (!columns.stream().allMatch(column -> gives(column, field.type()))) return Optional.empty();
         // A row has a value in at most one of a field's columns.
         List<String> sources = columns.isEmpty()

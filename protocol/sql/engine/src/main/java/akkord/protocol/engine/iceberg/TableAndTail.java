@@ -1,8 +1,5 @@
 package akkord.protocol.engine.iceberg;
 
-import akkord.protocol.engine.topic.TombstoneCount;
-import java.util.HashMap;
-import java.util.Map;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.RowSource;
 import akkord.protocol.engine.iceberg.columns.Column;
@@ -13,6 +10,7 @@ import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.ReadRange.Span;
 import akkord.protocol.engine.topic.RecordColumn;
 import akkord.protocol.engine.topic.RecordCursor;
+import akkord.protocol.engine.topic.TombstoneCount;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.engine.topic.Topics;
@@ -29,9 +27,11 @@ import com.google.protobuf.ByteString;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -133,18 +133,20 @@ public final class TableAndTail {
                 + ParquetSql.read(needed.stream()
                         .map(file -> files.read(file.data().location()))
                         .toList()) + " WHERE " + condition(current.getCommit());
-boolean hasErrors = needed.stream().anyMatch(file -> file.rowsWithError() > 0);
+        boolean hasErrors = needed.stream().anyMatch(file -> file.rowsWithError() > 0);
         boolean readsMisfits =
-                table.fields().stream().map(TopicTable.Field::column).anyMatch(isUsed)
-                        && hasErrors;
+                table.fields().stream().map(TopicTable.Field::column).anyMatch(isUsed) && hasErrors;
         String isMisfit = readsMisfits ? "(_error IS NOT NULL)" : "false";
         if (isUsed.test("_key")
                 && duck.value("SELECT 1 FROM (" + stored + ") WHERE _key_bytes IS NOT NULL LIMIT 1") != null)
             throw new Unusable("some keys are not plain text");
         List<PartitionRecords> misfits = misfits(stored + " AND " + isMisfit);
-Map<Integer, Tombstones> tombstones = hasErrors && !readsMisfits ? tombstones(stored) : Map.of();
+        Map<Integer, Tombstones> tombstones = hasErrors && !readsMisfits ? tombstones(stored) : Map.of();
         RowSource rest = topic.rows(
-                table, count(wanted) - count(covered), problems -> rest(misfits, tombstones, problems), topic::newProblems);
+                table,
+                count(wanted) - count(covered),
+                problems -> rest(misfits, tombstones, problems),
+                topic::newProblems);
         Schema scalars = new Schema(columns.storedSchema().columns().stream()
                 .filter(column -> column.type().isPrimitiveType())
                 .toList());
@@ -211,15 +213,19 @@ Map<Integer, Tombstones> tombstones = hasErrors && !readsMisfits ? tombstones(st
         return condition.toString();
     }
 
-private record Tombstones(long count, long firstOffset) {}
+    private record Tombstones(long count, long firstOffset) {}
 
- /** Counts the tombstones among these rows, by partition. */
- private Map<Integer, Tombstones> tombstones(String rows) {
- Map<Integer, Tombstones> found = new HashMap<>();
- duck.query("SELECT _partition, count(*), min(_offset) FROM (" + rows + ") WHERE _error IS NOT NULL AND _value IS NULL AND coalesce(epoch_ms(_timestamp), -1) BETWEEN " + range.timesMillis().from() + " AND " + (range.timesMillis().below() - 1) + " GROUP BY 1",
- row -> found.put(row.getInt(1), new Tombstones(row.getLong(2), row.getLong(3))));
- return found;
- }
+    /** Counts the tombstones among these rows, by partition. */
+    private Map<Integer, Tombstones> tombstones(String rows) {
+        Map<Integer, Tombstones> found = new HashMap<>();
+        duck.query(
+                "SELECT _partition, count(*), min(_offset) FROM (" + rows
+                        + ") WHERE _error IS NOT NULL AND _value IS NULL AND coalesce(epoch_ms(_timestamp), -1) BETWEEN "
+                        + range.timesMillis().from() + " AND "
+                        + (range.timesMillis().below() - 1) + " GROUP BY 1",
+                row -> found.put(row.getInt(1), new Tombstones(row.getLong(2), row.getLong(3))));
+        return found;
+    }
 
     /** Returns the records of these rows, by partition. */
     private List<PartitionRecords> misfits(String rows) throws Unusable {
@@ -262,10 +268,11 @@ private record Tombstones(long count, long firstOffset) {}
             Span inTable = covered.get(part.getPartition());
             cursors.add(() -> topic.cursor(one.withOffsets(new Span(0, inTable.from())), problems));
             cursors.add(() -> {
- Tombstones found = tombstones.getOrDefault(part.getPartition(), new Tombstones(0, 0));
- problems.add(TombstoneCount.notice(topic.name()), found.count(), part.getPartition(), found.firstOffset());
- return new ListCursor(List.of(part));
- });
+                Tombstones found = tombstones.getOrDefault(part.getPartition(), new Tombstones(0, 0));
+                problems.add(
+                        TombstoneCount.notice(topic.name()), found.count(), part.getPartition(), found.firstOffset());
+                return new ListCursor(List.of(part));
+            });
             cursors.add(() -> topic.cursor(one.withOffsets(new Span(inTable.below(), Long.MAX_VALUE)), problems));
         }
         return new TombstoneCount(new ChainedCursor(cursors), problems);

@@ -1,7 +1,5 @@
 package akkord.protocol.engine.live;
 
-import java.util.stream.Collectors;
-import java.util.Set;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.topic.ListCursor;
@@ -10,8 +8,10 @@ import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** A temporary table that holds the present batch of a topic's records, parsed once. */
 final class BatchTable {
@@ -37,7 +37,7 @@ final class BatchTable {
     private final String select;
     private List<PartitionRecords> batch = List.of();
     private Problems problems;
-private Set<String> measured = Set.of();
+    private Set<String> measured = Set.of();
 
     /** @param shape turns the query for the wanted columns into that for the table */
     BatchTable(
@@ -62,10 +62,13 @@ private Set<String> measured = Set.of();
         return name;
     }
 
-/** Surveys the digits of these columns in every batch. Totals are not computed again, so a later type must fit all earlier numbers. */
- void measureNumbers(Predicate<String> columns) {
- measured = table.fields().stream().filter(field -> field.isJsonNumber() && columns.test(field.column())).map(TopicTable.Field::name).collect(Collectors.toSet());
- }
+    /** Surveys the digits of these columns in every batch. Totals are not computed again, so a later type must fit all earlier numbers. */
+    void measureNumbers(Predicate<String> columns) {
+        measured = table.fields().stream()
+                .filter(field -> field.isJsonNumber() && columns.test(field.column()))
+                .map(TopicTable.Field::name)
+                .collect(Collectors.toSet());
+    }
 
     /** Returns the values that did not fit. @throws ColumnsChanged before any row is used */
     Problems load(List<PartitionRecords> records) {
@@ -73,9 +76,9 @@ private Set<String> measured = Set.of();
         problems = new Problems(topic.name());
         duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS " + select);
         batch = List.of();
-boolean mayChange = problems.records() > 0 || topic.survey().hasPlaceholderColumn();
- if (records.isEmpty() || (!mayChange && measured.isEmpty())) return problems;
- topic.survey().widen(records, field -> mayChange || measured.contains(field));
+        boolean mayChange = problems.records() > 0 || topic.survey().hasPlaceholderColumn();
+        if (records.isEmpty() || (!mayChange && measured.isEmpty())) return problems;
+        topic.survey().widen(records, field -> mayChange || measured.contains(field));
         if (!topic.table().equals(table)) throw new ColumnsChanged(topic.survey());
         return problems;
     }

@@ -46,8 +46,8 @@ final class LivePlan {
     final boolean hasOrigin;
     /** Whether a tombstone is a row, as it is at rest, and not a delete. */
     final boolean readsTombstones;
- /** Whether such a row gets a notice, because the query does not test for it. */
- final boolean reportsTombstones;
+    /** Whether such a row gets a notice, because the query does not test for it. */
+    final boolean reportsTombstones;
     /** Whether the key of the written records is that of their source's. */
     final boolean keepsKeys;
 
@@ -93,7 +93,7 @@ final class LivePlan {
                         query,
                         node -> Trees.type(node).equals("OPERATOR_IS_NULL")
                                 && Trees.columnName(node.at("/children/0")).equals("_value"));
- reportsTombstones = readsTombstones && !streams.stream().allMatch(TableReference::testsForTombstones);
+        reportsTombstones = readsTombstones && !streams.stream().allMatch(TableReference::testsForTombstones);
 
         List<TableReference> joined =
                 tables.stream().filter(table -> !streams.contains(table)).toList();
@@ -120,7 +120,7 @@ final class LivePlan {
                     keyColumn.isEmpty() && select.equals(query) && selects.hasIndependentGroups(select);
             return new Totals(duck, Partials.ofGroups(selects, select, Totals.DUE), rows, areGroupsApart);
         });
-if (totals.isPresent()) sources.forEach(source -> source.batch().measureNumbers(used));
+        if (totals.isPresent()) sources.forEach(source -> source.batch().measureNumbers(used));
         hasOrigin = target.isPresent() && !keepsOldResults && !isTable && selects.addOrigin(query, streams);
         result = new ResultTable(selects, planner, fatal, query, grouping);
     }
@@ -274,7 +274,7 @@ if (totals.isPresent()) sources.forEach(source -> source.batch().measureNumbers(
 
     /** -1 if the result has no such column. */
     int indexOf(String column) {
-for (int i = 0; i < columns.size(); i++) if (columns.get(i).name().equals(column)) return i;
+        for (int i = 0; i < columns.size(); i++) if (columns.get(i).name().equals(column)) return i;
         for (int i = 0; i < columns.size(); i++) if (columns.get(i).name().equalsIgnoreCase(column)) return i;
         return -1;
     }

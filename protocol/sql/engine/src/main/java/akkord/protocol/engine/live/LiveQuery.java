@@ -77,14 +77,23 @@ public final class LiveQuery {
             if (!columns.equals(announced))
                 link.respond(SqlResponse.newBuilder().setColumns(columns));
             announced = columns;
-for (SqlNotice notice : planner.notices()) checkpoint = warn(checkpoint, notice.getMessage());
- if (plan.tableKey.isPresent() && TreeDialect.usesClock(query)) checkpoint = warn(checkpoint, "the query reads the clock only when records arrive, so its table does not change as time passes; for a moving period use hop(...)");
+            for (SqlNotice notice : planner.notices()) checkpoint = warn(checkpoint, notice.getMessage());
+            if (plan.tableKey.isPresent() && TreeDialect.usesClock(query))
+                checkpoint = warn(
+                        checkpoint,
+                        "the query reads the clock only when records arrive, so its table does not change as time passes; for a moving period use hop(...)");
             if (!statement.getRequest().getDescribeOnly()) {
                 if (plan.tableKey.isPresent())
                     output.loadTable(planner.settledLatest(
                             statement.getTarget().getResults().getName()));
-                if (plan.totals.isPresent() && !plan.totals.get().load(planner.settledLatest(statement.getTarget().getStateTopic())))
- checkpoint = warn(checkpoint, "a column has a new type, and the stored totals and keys that do not fit it are rounded or NULL; ALTER LIVE QUERY with start = 'earliest' computes them again");
+                if (plan.totals.isPresent()
+                        && !plan.totals
+                                .get()
+                                .load(planner.settledLatest(
+                                        statement.getTarget().getStateTopic())))
+                    checkpoint = warn(
+                            checkpoint,
+                            "a column has a new type, and the stored totals and keys that do not fit it are rounded or NULL; ALTER LIVE QUERY with start = 'earliest' computes them again");
                 LiveRun.End end = new LiveRun(duck, link, plan, statement, output, bound.skipped(), checkpoint)
                         .untilColumnsChange();
                 checkpoint = end.checkpoint();
@@ -98,11 +107,11 @@ for (SqlNotice notice : planner.notices()) checkpoint = warn(checkpoint, notice.
         }
     }
 
-/** Sends a notice, and returns the checkpoint with it as its last. */
- private LiveCheckpoint warn(LiveCheckpoint checkpoint, String message) {
- link.respond(SqlResponse.newBuilder().setNotice(SqlNotice.newBuilder().setMessage(message)));
- return checkpoint.toBuilder().setLastNotice(message).build();
- }
+    /** Sends a notice, and returns the checkpoint with it as its last. */
+    private LiveCheckpoint warn(LiveCheckpoint checkpoint, String message) {
+        link.respond(SqlResponse.newBuilder().setNotice(SqlNotice.newBuilder().setMessage(message)));
+        return checkpoint.toBuilder().setLastNotice(message).build();
+    }
 
     private record Bound(LivePlan plan, Skipped skipped, LiveOutput output) {}
 

@@ -1,11 +1,11 @@
 package akkord.protocol.engine.live;
 
-import akkord.protocol.engine.topic.TombstoneCount;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.engine.plan.WindowCall;
 import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.topic.Problems;
+import akkord.protocol.engine.topic.TombstoneCount;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveTarget;
@@ -343,7 +343,7 @@ final class LiveRun {
                                     + Lexer.quoteName(position.getTopic()) + " to have it delete its key's row",
                             tombstones(batch));
             }
-if (plan.reportsTombstones) remark(TombstoneCount.notice(position.getTopic()), tombstones(batch));
+            if (plan.reportsTombstones) remark(TombstoneCount.notice(position.getTopic()), tombstones(batch));
             if (readers.size() > 1) source.batch().load(List.of());
             isTableStale = true;
         }
@@ -430,10 +430,12 @@ if (plan.reportsTombstones) remark(TombstoneCount.notice(position.getTopic()), t
         }
     }
 
-private static long tombstones(List<PartitionRecords> batch) { return batch.stream()
-                                    .flatMap(part -> part.getRecordsList().stream())
-                                    .filter(record -> !record.hasValue())
-                                    .count(); }
+    private static long tombstones(List<PartitionRecords> batch) {
+        return batch.stream()
+                .flatMap(part -> part.getRecordsList().stream())
+                .filter(record -> !record.hasValue())
+                .count();
+    }
 
     private static PartitionRecords withoutTombstones(PartitionRecords part) {
         if (part.getRecordsList().stream().allMatch(FetchedRecord::hasValue)) return part;

@@ -66,7 +66,8 @@ final class Totals {
             values.add(value);
             isChanged.add("(" + text + " IS NOT NULL AND " + value + " IS NULL)");
             if (columns.get(i).type().matches(NUMBERS))
-                isChanged.add("TRY_CAST(" + text + " AS DECIMAL(38,18)) <> TRY_CAST(CAST(" + value + " AS VARCHAR) AS DECIMAL(38,18))");
+                isChanged.add("TRY_CAST(" + text + " AS DECIMAL(38,18)) <> TRY_CAST(CAST(" + value
+                        + " AS VARCHAR) AS DECIMAL(38,18))");
         }
         duck.execute("CREATE OR REPLACE TEMP TABLE __saved AS SELECT _key, _value FROM (" + saved + ")");
         duck.execute("INSERT INTO " + TABLE + " SELECT " + values + ", _key, false FROM __saved");
@@ -79,7 +80,9 @@ final class Totals {
     void add() {
         duck.execute("CREATE OR REPLACE TEMP TABLE __added AS " + ofBatch);
         // A new type can give several rows one key, as "" and "n/a" both become NULL. Only one of them is replaced.
- String oneOfEachKey = " QUALIFY row_number() OVER (" + (partials.keyNames().isEmpty() ? "" : "PARTITION BY " + String.join(", ", partials.keyNames())) + ") = 1";
+        String oneOfEachKey = " QUALIFY row_number() OVER ("
+                + (partials.keyNames().isEmpty() ? "" : "PARTITION BY " + String.join(", ", partials.keyNames()))
+                + ") = 1";
         String both = "SELECT * EXCLUDE (__unsaved) FROM " + TABLE + " t SEMI JOIN __added a ON "
                 + same(partials.keyNames()) + oneOfEachKey + " UNION ALL SELECT *, NULL FROM __added";
         String bytes = columns.stream()

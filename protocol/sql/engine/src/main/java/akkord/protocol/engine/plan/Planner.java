@@ -56,7 +56,7 @@ public final class Planner {
 
     private final Set<String> bareNames = new HashSet<>();
     private boolean needsIntegers;
-private boolean checksLiterals;
+    private boolean checksLiterals;
     private boolean hasDivision;
     private boolean hasDecimals;
     private boolean mayBeBinary;
@@ -161,11 +161,15 @@ private boolean checksLiterals;
         }
     }
 
-/** Binds a query, and fails if a quoted constant does not fit its column's type. DuckDB alone would fail only at each row. */
- public <T> T withValidLiterals(Supplier<T> bind) {
- checksLiterals = true;
- try { return bind.get(); } finally { checksLiterals = false; }
- }
+    /** Binds a query, and fails if a quoted constant does not fit its column's type. DuckDB alone would fail only at each row. */
+    public <T> T withValidLiterals(Supplier<T> bind) {
+        checksLiterals = true;
+        try {
+            return bind.get();
+        } finally {
+            checksLiterals = false;
+        }
+    }
 
     /** Makes the query's column references name their topics' fields. */
     public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) {
@@ -193,7 +197,7 @@ private boolean checksLiterals;
     /** Returns the columns of the query that was last resolved, and checks its casts for {@link #notices}. */
     public List<DuckSession.Column> describe(String sql) {
         List<DuckSession.Column> columns = duck.describe(sql);
-if (checksLiterals) QuotedConstants.check(duck, sql);
+        if (checksLiterals) QuotedConstants.check(duck, sql);
         JsonNode plan = hasDecimals || mayDivideDecimals ? ImplicitRounding.plan(duck, sql) : Trees.object();
         roundsDecimals = hasDecimals && ImplicitRounding.isIn(plan);
         dividesAsDoubles = mayDivideDecimals && ImplicitRounding.dividesAsDoubles(plan);
@@ -320,7 +324,10 @@ if (checksLiterals) QuotedConstants.check(duck, sql);
     }
 
     private String select(TableReference reference, TopicSnapshot topic, TopicTable table, ReadRange range) {
-        String scan = duck.register(reference.isLatest() ? topic.latestRows(table, range) : topic.rows(table, range, !reference.testsForTombstones()));
+        String scan = duck.register(
+                reference.isLatest()
+                        ? topic.latestRows(table, range)
+                        : topic.rows(table, range, !reference.testsForTombstones()));
         return reference.isLatest() && !topic.isLookup(range)
                 ? TopicTable.latest(table.select(scan, column -> true))
                 : table.select(scan);

@@ -11,7 +11,9 @@ final class QuotedConstants {
 
     /** @throws DuckSession.Failed if a constant is no value of its type */
     static void check(DuckSession duck, String sql) {
-        for (JsonNode cast : Trees.all(ImplicitRounding.plan(duck, sql), node -> Trees.type(node).equals("OPERATOR_CAST") && ImplicitRounding.isImplicit(node))) {
+        for (JsonNode cast : Trees.all(
+                ImplicitRounding.plan(duck, sql),
+                node -> Trees.type(node).equals("OPERATOR_CAST") && ImplicitRounding.isImplicit(node))) {
             JsonNode constant = cast.at("/children/0/value/value");
             String alias = cast.at("/return_type/type_info/alias").asText();
             String type = alias.isEmpty() ? cast.at("/return_type/id").asText().replace("DECIMAL", "DOUBLE") : alias;

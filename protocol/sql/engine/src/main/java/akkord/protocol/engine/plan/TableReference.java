@@ -72,13 +72,15 @@ public record TableReference(
     }
 
     /** Whether the table's SELECT tells tombstones apart, by {@code _value IS [NOT] NULL}. */
- public boolean testsForTombstones() {
- return Trees.any(select, test -> {
- JsonNode operand = test.path("children").path(0);
- List<String> path = Trees.columnPath(operand);
- return Trees.columnName(operand).equals("_value") && Trees.type(test).matches("OPERATOR_IS_(NOT_)?NULL") && (path.size() == 1 || path.get(path.size() - 2).equalsIgnoreCase(alias));
- });
- }
+    public boolean testsForTombstones() {
+        return Trees.any(select, test -> {
+            JsonNode operand = test.path("children").path(0);
+            List<String> path = Trees.columnPath(operand);
+            return Trees.columnName(operand).equals("_value")
+                    && Trees.type(test).matches("OPERATOR_IS_(NOT_)?NULL")
+                    && (path.size() == 1 || path.get(path.size() - 2).equalsIgnoreCase(alias));
+        });
+    }
 
     /** As DuckDB compares names. */
     private static String folded(String name) {

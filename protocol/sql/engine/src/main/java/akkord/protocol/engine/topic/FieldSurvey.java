@@ -2,7 +2,6 @@ package akkord.protocol.engine.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.function.Predicate;
 import akkord.protocol.grpc.engine.FieldSummary;
 import akkord.protocol.grpc.engine.FieldSummary.Kind;
 import akkord.protocol.grpc.engine.FieldSummaryOrBuilder;
@@ -22,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -122,8 +122,10 @@ public final class FieldSurvey {
         RecordDecoder.Decoded decoded = decoder.value(record);
         byte[] json = decoded == null ? record.getValue().toByteArray() : decoded.json();
         seen.clear();
-JsonObjects.FieldReader reader = (name, value) -> { if (wanted.test(name)) see(name, value); };
-if (json == null || !JsonObjects.read(json, reader)) return;
+        JsonObjects.FieldReader reader = (name, value) -> {
+            if (wanted.test(name)) see(name, value);
+        };
+        if (json == null || !JsonObjects.read(json, reader)) return;
         if (decoded != null) writerSchemas.add(Integer.toString(decoded.schema()));
         for (Seen value : seen) {
             FieldSummary.Builder field = field(value.name());

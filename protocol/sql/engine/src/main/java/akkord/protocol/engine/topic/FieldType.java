@@ -3,7 +3,10 @@ package akkord.protocol.engine.topic;
 import akkord.protocol.grpc.engine.FieldSummaryOrBuilder;
 import akkord.protocol.sql.DeclaredColumn;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -40,6 +43,15 @@ public record FieldType(Kind kind, String sql, int scale) {
 
     /** Excludes what Java parses and DuckDB does not: years with a sign, letters in lower case, names of zones. */
     private static final Pattern TIME_CHARACTERS = Pattern.compile("\\d[-+:. TZ\\d]*");
+
+    /** Also takes PostgreSQL's offset {@code +02}, and {@code +0200} as strftime writes it. */
+    private static final DateTimeFormatter WITH_ANY_OFFSET = new DateTimeFormatterBuilder()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+            .optionalStart()
+            .parseLenient()
+            .appendOffset("+HH", "Z")
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT);
 
     /** How values are taken from JSON and passed to DuckDB. */
     public enum Kind {
@@ -107,7 +119,8 @@ public record FieldType(Kind kind, String sql, int scale) {
                 switch (sql) {
                     case "DATE" -> DateTimeFormatter.ISO_LOCAL_DATE;
                     case "TIME" -> DateTimeFormatter.ISO_LOCAL_TIME;
-                    default -> DateTimeFormatter.ISO_DATE_TIME;
+                    case "TIMESTAMP" -> DateTimeFormatter.ISO_DATE_TIME;
+                    default -> WITH_ANY_OFFSET;
                 };
         try {
             format.parse(text.replace(' ', 'T'));

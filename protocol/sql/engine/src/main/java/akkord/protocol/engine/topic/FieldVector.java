@@ -14,7 +14,7 @@ import org.duckdb.DuckDBWritableVector;
 final class FieldVector {
 
     private final FieldType type;
-private final boolean isInferred;
+    private final boolean isInferred;
     private final String misfit;
     private final String rounded;
     private boolean isRounded;
@@ -27,16 +27,18 @@ private final boolean isInferred;
 
     FieldVector(TopicTable.Field field, int rows) {
         type = field.type();
-isInferred = field.isInferred();
+        isInferred = field.isInferred();
         present = new boolean[rows];
         numbers = new long[rows];
         texts = new byte[rows][];
         misfit = "a field \"" + field.name() + "\" that is not "
                 + switch (type.kind()) {
- case TEXT -> "a string, and is read as its JSON text";
- case JSON -> "an object or an array, and is read as json";
- default -> "of the type " + ResultType.of(type.sql()).element().longName() + ", and is read as NULL";
- } + (isInferred ? "; other records gave the column its type, and CREATE TABLE can declare another" : "");
+                    case TEXT -> "a string, and is read as its JSON text";
+                    case JSON -> "an object or an array, and is read as json";
+                    default ->
+                        "of the type " + ResultType.of(type.sql()).element().longName() + ", and is read as NULL";
+                }
+                + (isInferred ? "; other records gave the column its type, and CREATE TABLE can declare another" : "");
         rounded = "a field \"" + field.name() + "\" with more digits than double precision holds, which is rounded";
     }
 
@@ -59,8 +61,8 @@ isInferred = field.isInferred();
             case BOOLEAN -> token.isBoolean() && set(row, value.getBooleanValue() ? 1 : 0);
             case INTEGER ->
                 token == JsonToken.VALUE_NUMBER_INT
-                        && value.getNumberType() != JsonParser.NumberType.BIG_INTEGER
-                        && set(row, value.getLongValue());
+                        ? value.getNumberType() != JsonParser.NumberType.BIG_INTEGER && set(row, value.getLongValue())
+                        : token.isNumeric() && !isInferred && setWhole(row, value);
             case DOUBLE -> token.isNumeric() ? setDouble(row, value) : isDecoded && setNotFinite(row, value.getText());
             case FORMATTED ->
                 token == JsonToken.VALUE_STRING
@@ -98,6 +100,16 @@ isInferred = field.isInferred();
         else if (type.kind() == FieldType.Kind.INTEGER) vector.setLong(row, numbers[row]);
         else if (type.kind() == FieldType.Kind.DOUBLE) vector.setDouble(row, Double.longBitsToDouble(numbers[row]));
         else vector.setBoolean(row, numbers[row] != 0);
+    }
+
+    /** Takes 5.0 and 1e3, which are integers in JSON Schema. An inferred column widens instead. */
+    private boolean setWhole(int row, JsonParser number) throws IOException {
+        try {
+            return Math.abs(number.getDoubleValue()) <= 0x1p63
+                    && set(row, new BigDecimal(number.getText()).longValueExact());
+        } catch (NumberFormatException | ArithmeticException noLong) {
+            return false;
+        }
     }
 
     private boolean setDouble(int row, JsonParser number) throws IOException {

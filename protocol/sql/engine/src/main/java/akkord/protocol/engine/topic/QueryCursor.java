@@ -23,8 +23,9 @@ final class QueryCursor implements RecordCursor {
 
     private static final int NONE = 0;
     private static final int RESPONSE_BYTES = 512 << 10;
- /** Stands for a record that is only counted, and is no tombstone. */
- private static final FetchedRecord OMITTED = FetchedRecord.newBuilder().setValue(ByteString.EMPTY).build();
+    /** Stands for a record that is only counted, and is no tombstone. */
+    private static final FetchedRecord OMITTED =
+            FetchedRecord.newBuilder().setValue(ByteString.EMPTY).build();
 
     private final SessionLink link;
     private final String topic;
@@ -80,7 +81,7 @@ final class QueryCursor implements RecordCursor {
         }
         recordsLeft--;
         FoundRecord found = records.next();
-return found.hasRecord() ? found.getRecord() : OMITTED;
+        return found.hasRecord() ? found.getRecord() : OMITTED;
     }
 
     @Override

@@ -277,8 +277,14 @@ public final class TopicSnapshot {
     }
 
     /** Returns a row for each record in the range, also for a tombstone. */
- public RowSource rows(TopicTable table, ReadRange wanted, boolean reportsTombstones) {
-        return rows(table, estimate(wanted), counted -> reportsTombstones ? new TombstoneCount(cursor(wanted, counted), counted) : cursor(wanted, counted), this::newProblems);
+    public RowSource rows(TopicTable table, ReadRange wanted, boolean reportsTombstones) {
+        return rows(
+                table,
+                estimate(wanted),
+                counted -> reportsTombstones
+                        ? new TombstoneCount(cursor(wanted, counted), counted)
+                        : cursor(wanted, counted),
+                this::newProblems);
     }
 
     /**
@@ -295,15 +301,15 @@ public final class TopicSnapshot {
         return new RecordRows(
                 table,
                 decoder,
-estimate(wanted),
+                estimate(wanted),
                 counted -> new QueryCursor(link, name(), part, range, state.hasCompactionLagMs(), scans, counted),
                 this::newProblems);
     }
 
- private long estimate(ReadRange wanted) {
- ReadRange range = lookedUp(wanted);
- return !range.keys().isEmpty() ? range.keys().size() : Math.min(range.recordsMax(), count(spans(range)));
- }
+    private long estimate(ReadRange wanted) {
+        ReadRange range = lookedUp(wanted);
+        return !range.keys().isEmpty() ? range.keys().size() : Math.min(range.recordsMax(), count(spans(range)));
+    }
 
     /** For records beyond this snapshot. */
     public RowSource rows(

@@ -44,7 +44,6 @@ import akkord.protocol.time.Stages;
 import com.google.common.cache.Cache;
 import com.google.protobuf.Message;
 import io.grpc.Status;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -176,11 +175,13 @@ final class TopicReads implements EngineCalls {
         return query;
     }
 
-/** Empties all records but the tombstones, for which the engine gives a notice. */
+    /** Empties all records but the tombstones, for which the engine gives a notice. */
     private static QueryResponse emptied(QueryResponse response) {
         return response.toBuilder()
                 .clearRecords()
-                .addAllRecords(response.getRecordsList().stream().map(found -> found.getRecord().hasValue() ? FoundRecord.getDefaultInstance() : found).toList())
+                .addAllRecords(response.getRecordsList().stream()
+                        .map(found -> found.getRecord().hasValue() ? FoundRecord.getDefaultInstance() : found)
+                        .toList())
                 .build();
     }
 

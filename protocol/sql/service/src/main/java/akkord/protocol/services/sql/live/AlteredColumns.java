@@ -24,8 +24,8 @@ final class AlteredColumns {
         for (FieldSummary before : stored.getFieldsList())
             if (before.getName().equals(field.getName()))
                 field.setWholeDigits(Math.max(field.getWholeDigits(), before.getWholeDigits()))
-                .setFractionDigits(Math.max(field.getFractionDigits(), before.getFractionDigits()))
-                .setBeyondDouble(field.getBeyondDouble() || before.getBeyondDouble())
-                .setBeyondLong(field.getBeyondLong() || before.getBeyondLong());
+                        .setFractionDigits(Math.max(field.getFractionDigits(), before.getFractionDigits()))
+                        .setBeyondDouble(field.getBeyondDouble() || before.getBeyondDouble())
+                        .setBeyondLong(field.getBeyondLong() || before.getBeyondLong());
     }
 }

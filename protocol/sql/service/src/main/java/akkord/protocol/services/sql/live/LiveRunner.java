@@ -132,7 +132,10 @@ final class LiveRunner {
                     .clearViews()
                     .putAllViews(definition.getStart().getViewsMap())
                     .clearColumns()
-                    .addAllColumns(stored.getId().equals(definition.getId()) ? AlteredColumns.of(definition.getStart(), stored.getCheckpoint()) : definition.getStart().getColumnsList());
+                    .addAllColumns(
+                            stored.getId().equals(definition.getId())
+                                    ? AlteredColumns.of(definition.getStart(), stored.getCheckpoint())
+                                    : definition.getStart().getColumnsList());
         boolean isSameVersion = stored != null
                 && stored.getId().equals(definition.getId())
                 && stored.getVersion() == definition.getVersion();
