@@ -430,6 +430,7 @@ public final class FanOut implements AutoCloseable {
 
         @Override
         public void leaderChanged(TopicIdPartition partition, long offset, LeaderEpochs epochs) {
+            observer.leaderChanged(partition, offset, epochs);
             unlessReplaced(rules -> rules.changeLeader(lane(partition), offset, epochs));
         }
 
