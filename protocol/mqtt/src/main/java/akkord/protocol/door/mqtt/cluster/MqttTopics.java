@@ -184,8 +184,9 @@ public final class MqttTopics {
 
     /** Below feature level 5 nothing orders the values of one MQTT topic across partitions. */
     private int defaultPartitions() {
+        int orderedMax = settings.orderedTopicsMax() == 0 ? Integer.MAX_VALUE : settings.orderedTopicsMax();
         return Math.max(
-                live.now().numPartitions(),
+                Math.min(live.now().numPartitions(), orderedMax),
                 metadata.image().allows(Feature.MQTT_SHARDS) ? settings.defaultTopicPartitions() : 1);
     }
 
