@@ -100,6 +100,12 @@ public final class SessionRecords {
         return type.cast(known);
     }
 
+    /** An operator has ended the session, and the reaper or the closing connection had not read that when it wrote. */
+    private static void keepEnded(MqttPresence old, MqttPresence.Builder written) {
+        if (old.getKicked() && old.getSessionExpirySeconds() == 0 && written.getPhase() == Phase.PHASE_OFFLINE)
+            written.setKicked(true).setSessionExpirySeconds(0);
+    }
+
     private MqttPresence accepted(Owners owners, @Nullable Owner old, MqttPresence.Builder written, long offset) {
         if (written.getPhase() == Phase.PHASE_CLAIMED) {
             // In a topic that was restored from a backup, an offset may be below the stored generations.
@@ -107,6 +113,8 @@ public final class SessionRecords {
             for (Owner other : owners.all()) generation = Math.max(generation, other.generation() + 1);
             return written.setGeneration(generation).build();
         }
+        // Older versions also read the common shard, and all readers must agree.
+        if (old != null && firstGeneration > 0) keepEnded(old.presence(), written);
         boolean isUnknown = old == null || !old.hasPresence();
         boolean wasDeleted = isUnknown && written.getGeneration() >= completeFrom;
         return wasDeleted || written.getGeneration() < 0 ? Owner.NO_PRESENCE : written.build();

@@ -47,6 +47,23 @@ class SessionTableTest {
     }
 
     @Test
+    void aLateWriteDoesNotBringBackASessionThatAnOperatorHasEnded() throws Exception {
+        SessionTable shard = new SessionTable(new SessionRecords(1, 60), HeapTable::new);
+        StateKey key = StateKey.presence("lamp", 1);
+        MqttPresence offline = MqttPresence.newBuilder()
+                .setPhase(MqttPresence.Phase.PHASE_OFFLINE)
+                .setSessionExpirySeconds(60)
+                .build();
+        MqttPresence ended =
+                offline.toBuilder().setKicked(true).setSessionExpirySeconds(0).build();
+        shard.apply(0, key.set(MqttPresence.getDefaultInstance()));
+        shard.apply(1, key.set(ended));
+        shard.apply(2, key.set(offline));
+
+        assertThat(shard.apply(3, key.set(offline)).current()).isNotNull().matches(owner -> owner.hasExpired(0));
+    }
+
+    @Test
     void aPresenceWithoutItsClaimCountsOnlyIfCompactionMayHaveHiddenTheClaim() throws Exception {
         applyOnline(10, "loaded", 5);
         table.loaded();
