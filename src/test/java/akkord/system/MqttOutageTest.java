@@ -3,6 +3,13 @@ package akkord.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.ContiguousSet;
+import com.google.common.collect.Streams;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import akkord.system.mqtt.MqttSocket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +35,7 @@ class MqttOutageTest {
 
     @Test
     void aValueStopsWaitingForARecordThatTheLeaderDoesNotHave(@TempDir Path folder) throws Exception {
-        try (RunningNode node = RunningNode.start(folder, "--mqtt-port=" + port, SHORT_WAIT);
+        try (RunningNode node = RunningNode.start(folder, "--mqtt-port=" + port, SHORT_WAIT, "-Dbroker.num.partitions=17");
                 MqttSocket dashboard = connect("dashboard").subscribe("lamp", 1);
                 Admin admin = Admin.create(kafka(node));
                 var producer = new KafkaProducer<>(kafka(node), new StringSerializer(), new StringSerializer())) {
@@ -39,6 +46,7 @@ class MqttOutageTest {
                     .iterator()
                     .next()
                     .topicId();
+            assertThat(producer.partitionsFor("mqtt")).as("ordered-topics-max caps num.partitions").hasSize(16);
             ProducerRecord<String, String> record = new ProducerRecord<>("mqtt", 0, "lamp", "on");
             for (String name : List.of("mqtt-qos", "mqtt-client-id", "mqtt-retain"))
                 record.headers().add(name, "1".getBytes(UTF_8));
@@ -64,10 +72,12 @@ class MqttOutageTest {
                     fragile);
             admin.createTopics(List.of(
                             new NewTopic("former", Map.of(0, List.of(3))),
+                            new NewTopic("large", Maps.toMap(ContiguousSet.closedOpen(0, 17), number -> List.of(3))),
                             new NewTopic("present", Map.of(0, List.of(1)))))
                     .all()
                     .get();
             cluster.node(1).run("mqtt", "route", "set", "plant/#", "former").succeeded();
+            cluster.node(1).run("mqtt", "route", "set", "large/#", "large").succeeded();
             connect("dashboard").subscribe("#", 1).disconnect();
             device.publish("plant/valve", "old", 1, true);
             cluster.node(1).run("mqtt", "route", "set", "plant/#", "present").succeeded();
@@ -86,6 +96,20 @@ class MqttOutageTest {
                     assertThat(late.payloads(1)).containsExactly("new");
                 }
             }
+            awaitKnownLeaders(device, cluster.node(1));
+        }
+    }
+
+    /** In a large topic, a node learns of new leaders only by reading. Until then its messages name the ends of epochs. */
+    private static void awaitKnownLeaders(MqttSocket device, RunningNode node) {
+        try (var consumer = new KafkaConsumer<>(kafka(node), new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(IntStream.range(0, 17).mapToObj(number -> new TopicPartition("large", number)).toList());
+            consumer.seekToBeginning(List.of());
+            Eventually.holds("a message names no end of an epoch", Duration.ofSeconds(60), () -> {
+                device.publish("large/valve", "open", 1, true);
+                return Streams.stream(consumer.poll(Duration.ofMillis(100)))
+                        .anyMatch(record -> !new String(record.headers().lastHeader("mqtt-after").value(), UTF_8).contains(":e"));
+            });
         }
     }
 
