@@ -70,6 +70,7 @@ class MqttOutageTest {
                     "MQTT's topics are replicated",
                     () -> fragile.run("cluster", "can-stop", "3").exitCode() == 0,
                     fragile);
+            checkValuesFromAllNodes();
             admin.createTopics(List.of(
                             new NewTopic("former", Map.of(0, List.of(3))),
                             new NewTopic("large", Maps.toMap(ContiguousSet.closedOpen(0, 17), number -> List.of(3))),
@@ -97,6 +98,21 @@ class MqttOutageTest {
                 }
             }
             awaitKnownLeaders(device, cluster.node(1));
+        }
+    }
+
+    /** Each value is sent when the one before it is acknowledged, through another node. */
+    private void checkValuesFromAllNodes() {
+        List<String> values = IntStream.range(0, 60).mapToObj(Integer::toString).toList();
+        connect("away").subscribe("level", 1).disconnect();
+        List<MqttSocket> devices = IntStream.range(0, 3)
+                .mapToObj(node -> MqttSocket.open(port + node).connect(MqttSocket.client("gauge" + node).persistent()))
+                .toList();
+        for (int number = 0; number < values.size(); number++)
+            devices.get(number % 3).publish("level", values.get(number), number % 10 == 0 ? 2 : 1, false);
+        devices.forEach(MqttSocket::disconnect);
+        try (MqttSocket away = connect("away")) {
+            assertThat(away.payloads(values.size())).isEqualTo(values);
         }
     }
 

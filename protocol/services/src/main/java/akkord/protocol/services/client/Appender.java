@@ -47,6 +47,11 @@ public final class Appender<S> {
     public interface Gate<S> {
         CompletionStage<List<Write<S>>> admit(TopicPartition partition, List<Write<S>> batch);
 
+        /** Returns the records to store for an admitted write, one for each of its own. */
+        default List<LogRecord> records(Write<S> write) {
+            return write.records();
+        }
+
         /** The {@link Fence} of an admitted batch, which can only fail as a whole. */
         default Fence fence(TopicPartition partition, List<Write<S>> batch) {
             return Fence.NONE;
@@ -119,14 +124,18 @@ public final class Appender<S> {
     }
 
     private void write(TopicPartition partition, List<Write<S>> batch) {
-        List<LogRecord> records = new ArrayList<>(batch.size());
-        for (Write<S> write : batch) records.addAll(write.records);
         completedFuture(-1L)
                 .thenCompose(unknown -> batch.isEmpty()
                         ? completedFuture(unknown)
-                        : store.append(partition, records, gate.fence(partition, batch)))
+                        : store.append(partition, records(batch), gate.fence(partition, batch)))
                 .whenCompleteAsync(
                         (first, failure) -> finish(partition, batch, failure == null ? first : -1, failure), executor);
+    }
+
+    private List<LogRecord> records(List<Write<S>> batch) {
+        List<LogRecord> records = new ArrayList<>(batch.size());
+        for (Write<S> write : batch) records.addAll(gate.records(write));
+        return records;
     }
 
     private void finish(TopicPartition partition, List<Write<S>> batch, long firstOffset, @Nullable Throwable failure) {

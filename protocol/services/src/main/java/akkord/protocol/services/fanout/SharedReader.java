@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.partition.PartitionView;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
@@ -234,6 +235,12 @@ public final class SharedReader {
                 context, topic, FollowerCore.Start.END_WITH_EXACT_SYNC, partitions, RecordKind.RECORD_KIND_ALL);
         follower.add(listener);
         return follower;
+    }
+
+    /** Returns the high watermark if this node leads the partition and knows that it covers all committed records; otherwise null. */
+    public @Nullable EpochOffset localEnd(TopicPartition partition) {
+        PartitionView view = context.fetch().confirmedView(partition);
+        return view == null ? null : new EpochOffset(view.highWatermark(), view.leaderEpoch());
     }
 
     TopicFollower listen(String topic, RecordKind kind, TopicFollower.Listener listener) {

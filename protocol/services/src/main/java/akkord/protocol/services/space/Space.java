@@ -39,8 +39,8 @@ public interface Space {
     /** Completes when this node has the routes and rules; usually at once. {@link Permissions} need that. */
     CompletableFuture<Void> loaded();
 
-    /** As {@link #loaded}, and creates the default topic. {@link #place} needs that. */
-    CompletableFuture<Void> writable();
+    /** As {@link #loaded}, and creates the default topic and finds the records that precede the message. {@link #place} needs that. */
+    CompletableFuture<Void> writable(LogRecord message);
 
     Permissions permissions(Login login);
 

@@ -50,7 +50,6 @@ import com.google.common.util.concurrent.MoreExecutors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -93,6 +92,8 @@ public final class Broker {
     private final SessionWatches watches;
     private final ClusterUsage usage;
     private final RetainedLimit retainedLimit;
+    private final ReadTopics readTopics;
+    private final ReadIndex readIndex;
     private final KnownOffsets known = new KnownOffsets();
     private final ActorRef<ShardUpkeep.Command> shardUpkeep;
     private final Executor serial;
@@ -110,7 +111,6 @@ public final class Broker {
     private volatile @Nullable Cancellable timer;
     private volatile boolean isStopped;
     private volatile boolean isReading;
-    private volatile Set<String> readTopics = Set.of();
 
     /** Used on the serial executor only. */
     private long sweeps;
@@ -132,6 +132,9 @@ public final class Broker {
         Client node = services.ownClient();
         serial = MoreExecutors.newSequentialExecutor(system.executionContext());
         topics = new MqttTopics(node, metadata, settings, services.durableSettings(), live, system.executionContext());
+        readTopics = new ReadTopics(() -> CompletableFuture.completedFuture(state())
+                .thenComposeAsync(StateStore::sync, services.system().executionContext()));
+        LeaderSpread spread = new LeaderSpread(metadata);
         writers = new Writers(
                 services.ownWrites(),
                 metadata,
@@ -141,14 +144,16 @@ public final class Broker {
                 new WriterFences(new WriterFences.Context(
                         services.ownWrites(),
                         metadata,
-                        () -> nodes().self(),
-                        () -> readTopics,
+                        spread, () -> nodes().self(),
+                        readTopics::names,
                         () -> watches().sync(),
                         () -> fanOut().sync(),
                         settings.stateTimeout(),
-                        system.executionContext())));
+                        system.executionContext())), this::awaitOlderValues);
         StateStore store = new StateStore(writers, settings.defaultTopic());
         state = store;
+        ClusterView view = new ClusterView(metadata, store, services.sharedReader(), node.topics(), settings, system.executionContext());
+        readIndex = new ReadIndex(view, known, settings.orderedTopicsMax());
         nodes = new LiveNodes(context.nodeId(), metadata, settings.nodeTimeout(), state.nodes());
         fanOut = services.sharedReader()
                 .fanOut(FilterSyntax.MQTT, (topic, record) -> mqttTopic(store, topic, record), newOrder(store));
@@ -191,7 +196,7 @@ public final class Broker {
                 retained,
                 new WillRights(state, services),
                 known,
-                settings.orderedTopicsMax());
+new OlderValues(known, settings.orderedTopicsMax(), view::topic, store::routes, store::partitionCountsBelow));
 
         shares = new SharedSubscriptions(
                 new SharedSubscriptions.Context(
@@ -210,7 +215,7 @@ public final class Broker {
                         metadata, state, nodes, held, move, saves, this::reaper, upkeep, this::count)),
                 "mqtt-shards",
                 diskThreads);
-        space = new NodeSpace(this, context.nodeId(), newOrder(store), new LogObserver());
+        space = new NodeSpace(this, context.nodeId(), spread, newOrder(store), new LogObserver());
     }
 
     /** Returns the node's one broker. */
@@ -400,6 +405,11 @@ public final class Broker {
         return metrics;
     }
 
+    /** Awaits the {@link ReadIndex}, unless the cluster has had no MQTT client at feature level 5. */
+    CompletableFuture<Void> awaitOlderValues(List<String> names) {
+        return readIndex.await(state.isSpread() ? names : List.of());
+    }
+
     private boolean isMoveDue() {
         return !state.isSpread() && metadata.image().allows(Feature.MQTT_SHARDS);
     }
@@ -458,7 +468,7 @@ public final class Broker {
         Map<String, Map<TopicIdPartition, EpochOffset>> floors = state.routes()
                 .topicsToRead(
                         System.currentTimeMillis() - settings.backlogRetention().toMillis());
-        readTopics = floors.keySet();
+        readTopics.set(floors.keySet());
         return floors;
     }
 
@@ -469,7 +479,7 @@ public final class Broker {
     private boolean isRead(TopicIdPartition partition) {
         return metadata.image()
                 .topic(partition.topic())
-                .filter(topic -> readTopics.contains(topic.name())
+                .filter(topic -> readTopics.mayInclude(topic.name())
                         && partition.partition() < topic.partitions().size())
                 .isPresent();
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last record that this node has read or written in each partition of the routed topics. A new message names some of them as its
+ * The last record that this node has read, written or been told of in each partition of the routed topics. A new message names some of them as its
  * predecessors, so that a subscriber with a backlog gets the values of different connections in their order. Any thread.
  */
 final class KnownOffsets {
@@ -46,6 +46,16 @@ final class KnownOffsets {
             for (int other = 0; other < headers.length; other++) if (other != partition) headers[other] = null;
         }
 
+        synchronized void endFound(int partition, EpochOffset end) {
+            int known = epochs.getOrDefault(partition, EpochOffset.NO_EPOCH);
+            if (end.epoch() == known) reached(partition, end.offset() - 1);
+            else if (end.epoch() > known) {
+                // A new leader's log may be shorter.
+                setLast(partition, end.offset() - 1);
+                epochs.put(partition, end.epoch());
+            }
+        }
+
         synchronized long last(int partition) {
             return partition < ends.length ? ends[partition] - 1 : -1;
         }
@@ -73,8 +83,15 @@ final class KnownOffsets {
     void leaderFound(TopicIdPartition partition, LeaderEpochs log) {
         Topic known = topics.computeIfAbsent(partition.topic(), Topic::new);
         long end = log.current() > 0 ? log.endOf(log.current() - 1) : 0;
-        if (end != Long.MAX_VALUE) known.reached(partition.partition(), end - 1);
-        known.epochs.merge(partition.partition(), log.current(), Math::max);
+        synchronized (known) {
+            if (end != Long.MAX_VALUE) known.reached(partition.partition(), end - 1);
+            known.epochs.merge(partition.partition(), log.current(), Math::max);
+        }
+    }
+
+    /** Notes the offset below which a leader has all acknowledged records. */
+    void endFound(TopicIdPartition partition, EpochOffset end) {
+        topics.computeIfAbsent(partition.topic(), Topic::new).endFound(partition.partition(), end);
     }
 
     /** The log has lost its records from this offset on. */

@@ -57,14 +57,9 @@ public final class MessageLog {
             RetainedStore retained,
             WillRights wills,
             KnownOffsets known,
-            int orderedPartitionsMax) {
+            OlderValues olderValues) {
         this.known = known;
-        olderValues = new OlderValues(
-                known,
-                orderedPartitionsMax,
-                name -> metadata.image().topics().get(name),
-                state::routes,
-                state::partitionCountsBelow);
+        this.olderValues = olderValues;
         this.writers = writers;
         this.sequenced = sequenced;
         this.metadata = metadata;
@@ -150,9 +145,11 @@ public final class MessageLog {
             List<Predecessor> predecessors,
             Lane lane,
             Consumer<Outcome> done) {
-
         writers.write(
-                partition, List.of(record(message, partition, predecessors)), lane, noting(message, partition, done));
+                partition,
+                List.of(record(message, partition)),
+                new Writers.Sender(lane, message.topic(), record -> ordered(record, message, partition, predecessors)),
+                noting(message, partition, done));
     }
 
     public void retain(Message message, OptionalLong sentAt, Lane lane, Consumer<Outcome> done) {
@@ -180,13 +177,13 @@ public final class MessageLog {
             report.accept(Writers.missing(slot.getTopic()));
             return;
         }
-        sequenced
-                .append(
+        writers.awaitOlderValues(List.of(message.topic()))
+                .thenCompose(read -> sequenced.append(
                         partition,
-                        record(message, partition, predecessors),
+                        ordered(record(message, partition), message, partition, predecessors),
                         slot.getProducerId(),
                         slot.getSequence(),
-                        writers.fence(partition, lane.mayWrite))
+                        writers.fence(partition, lane.mayWrite)))
                 .whenComplete((offset, failure) -> report.accept(
                         failure == null ? new Outcome.Written(offset) : Writers.outcome(CallFailure.of(failure))));
     }
@@ -242,11 +239,13 @@ public final class MessageLog {
                 key.getBytes(StandardCharsets.UTF_8), topic.partitions().size());
     }
 
-    private LogRecord record(Message message, TopicPartition to, List<Predecessor> own) {
+    private LogRecord record(Message message, TopicPartition to) {
         LogRecord record = MessageRecords.record(message);
         TopicImage topic = metadata.image().topics().get(to.topic());
-        if (topic != null && topic.config().containsKey(QueueConfig.KEY)) record = MessageRecords.forQueue(record);
+        return topic != null && topic.config().containsKey(QueueConfig.KEY) ? MessageRecords.forQueue(record) : record;
+    }
 
+    private LogRecord ordered(LogRecord record, Message message, TopicPartition to, List<Predecessor> own) {
         return state.isSpread()
                 ? olderValues.follow(record, message.topic(), message.publisher(), to, own)
                 : PublisherOrder.after(own, record, false);

@@ -77,6 +77,7 @@ final class NodeSpace implements Space {
 
     final Broker broker;
     private final StateStore state;
+    private final LeaderSpread spread;
     private final int nodeId;
     private final Executor executor;
     private final OncePerTopic loading;
@@ -84,8 +85,9 @@ final class NodeSpace implements Space {
     private final Supplier<FanOut> fanOut;
     private volatile @Nullable FanOut reading;
 
-    NodeSpace(Broker broker, int nodeId, Ordering ordering, TopicFollower.Listener observer) {
+    NodeSpace(Broker broker, int nodeId, LeaderSpread spread, Ordering ordering, TopicFollower.Listener observer) {
         this.broker = broker;
+        this.spread = spread;
         this.nodeId = nodeId;
         state = broker.state();
         executor = broker.services().system().executionContext();
@@ -101,8 +103,13 @@ final class NodeSpace implements Space {
     }
 
     @Override
-    public CompletableFuture<Void> writable() {
-        return loaded().thenCompose(loaded -> creation.await());
+    public CompletableFuture<Void> writable(LogRecord message) {
+        return loaded().thenCompose(loaded -> creation.await())
+                .thenCompose(created -> state.isSpread() ? awaitOrder(SpaceRecords.nameOf(message.keyText())) : DONE);
+    }
+
+    private CompletableFuture<Void> awaitOrder(String name) {
+        return broker.awaitOlderValues(List.of(name)).thenCompose(read -> spread.await(state.routes().topicOf(name)));
     }
 
     @Override

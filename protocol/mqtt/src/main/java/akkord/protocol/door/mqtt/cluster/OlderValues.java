@@ -46,7 +46,7 @@ final class OlderValues {
     }
 
     /**
-     * Adds the header that names the record's predecessors.
+     * Adds the header that names the record's predecessors. Await the {@link ReadIndex} first.
      *
      * @param own the earlier records of the publisher's connection
      */
@@ -76,9 +76,9 @@ final class OlderValues {
     private void addLastRecord(List<Predecessor> all, TopicImage topic, int number, boolean isTarget) {
         TopicIdPartition partition = new TopicIdPartition(topic.id(), number);
         // A former leader may have acknowledged records that this node has not read. If the node has read from it
-        // at all, those are recent, and matter only where the MQTT topic's values still go.
+        // at all, those are recent, and a rule by key has put no recent value of the MQTT topic there.
         if (!knowsLeader(topic, number)
-                && (known.epoch(topic.id(), number) == EpochOffset.NO_EPOCH || (isTarget && !isRoutedByKey(topic))))
+                && (known.epoch(topic.id(), number) == EpochOffset.NO_EPOCH || !isTarget || !isRoutedByKey(topic)))
             all.add(Predecessor.endOfEpoch(
                     partition, topic.partitions().get(number).leaderEpoch() - 1));
 

@@ -116,6 +116,6 @@ final class PublisherOrder implements Ordering {
         if (allowsOvertaking) return true;
         if (unreadable.topic().equals(record.partition().topic())) return false;
         String topic = metadata.image().topicNames().get(unreadable.topic());
-        return !routes.get().possibleTopicsOf(record.record().keyText()).contains(topic);
+        return topic == null || !routes.get().possibleTopicsOf(record.record().keyText()).contains(topic);
     }
 }

@@ -75,6 +75,7 @@ public final class StateStore {
     private final Map<StateKey, MqttSharePosition> marks = new ConcurrentHashMap<>();
 
     private volatile CompletableFuture<Void> spread = new CompletableFuture<>();
+    private volatile long endOffset;
     private volatile boolean isLoaded;
     private volatile @Nullable TopicFollower follower;
 
@@ -144,6 +145,11 @@ public final class StateStore {
 
     void start(SharedReader reader, Observer observer) {
         follower = reader.replay(MqttTopics.STATE, partition -> partition == Shards.COMMON, new Applier(observer));
+    }
+
+    /** The offset up to which this node has applied the common partition. */
+    long endOffset() {
+        return endOffset;
     }
 
     void loaded() {
@@ -238,6 +244,7 @@ public final class StateStore {
                 }
             }
             publish();
+            endOffset = nextOffset;
             observer.read(records, nextOffset);
             if (marks.containsKey(StateKey.SPREAD)) spread.complete(null);
             if (hasNewHolders) observer.holdersChanged();
@@ -246,6 +253,7 @@ public final class StateStore {
 
         @Override
         public void deleted(TopicId topic) {
+            endOffset = 0;
             isLoaded = false;
             spread = new CompletableFuture<>();
             List.of(storedRoutes, storedRules, nodes, sharePositions, forwarded, marks, partitionCounts)

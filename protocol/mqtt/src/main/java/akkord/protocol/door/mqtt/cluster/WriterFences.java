@@ -46,6 +46,7 @@ final class WriterFences {
     record Context(
             OwnWrites leaders,
             MetadataCache metadata,
+            LeaderSpread spread,
             Supplier<MqttNode> self,
             Supplier<Set<String>> topics,
             Supplier<CompletionStage<Void>> syncSessions,
@@ -82,6 +83,7 @@ final class WriterFences {
                         PAUSE,
                         node.timeout(),
                         node.executor())
+                .thenCompose(given -> node.spread().await(partition.topic()).thenApply(spread -> given))
                 .thenCompose(given -> node.syncSessions()
                         .get()
                         .thenApplyAsync(

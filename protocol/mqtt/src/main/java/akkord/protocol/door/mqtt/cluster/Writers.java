@@ -2,6 +2,10 @@ package akkord.protocol.door.mqtt.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.common.collect.Lists;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
@@ -25,19 +29,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Passes MQTT's records to the {@link Appender}, while the node has its lease and their connection is not taken over. Any thread. */
-final class Writers implements Appender.Gate<Lane> {
+final class Writers implements Appender.Gate<Writers.Sender> {
 
     static final Outcome.Unknown TAKEN_OVER =
             new Outcome.Unknown("this connection was taken over, or an earlier write of it has failed");
     static final Outcome.Unknown STATE_UNREADABLE =
-            new Outcome.Unknown("this node cannot read " + MqttTopics.STATE + " or reach the partition's leader now");
+            new Outcome.Unknown("this node cannot read " + MqttTopics.STATE + " or reach a partition's leader now");
 
+    /**
+     * @param name the MQTT topic whose older values the write must follow, if any
+     * @param order adds a record's predecessors, once the {@link ReadIndex} has found them
+     */
+    record Sender(Lane lane, @Nullable String name, UnaryOperator<LogRecord> order) {}
+
+    private final Function<List<String>, CompletableFuture<Void>> readIndex;
     private final MetadataCache metadata;
     private final MqttSettings settings;
     private final StateLease lease;
     private final WriterFences fences;
     private final Executor executor;
-    private final Appender<Lane> appender;
+    private final Appender<Sender> appender;
 
     Writers(
             Appender.Store store,
@@ -45,7 +56,8 @@ final class Writers implements Appender.Gate<Lane> {
             MqttSettings settings,
             Executor executor,
             StateLease lease,
-            WriterFences fences) {
+            WriterFences fences, Function<List<String>, CompletableFuture<Void>> readIndex) {
+        this.readIndex = readIndex;
         this.fences = fences;
         this.lease = lease;
         this.metadata = metadata;
@@ -77,10 +89,15 @@ final class Writers implements Appender.Gate<Lane> {
 
     /** Never creates a topic: one that is made on first use would have the wrong settings. */
     void write(TopicPartition partition, List<LogRecord> records, Lane lane, Consumer<Outcome> done) {
+        write(partition, records, new Sender(lane, null, UnaryOperator.identity()), done);
+    }
+
+    void write(TopicPartition partition, List<LogRecord> records, Sender sender, Consumer<Outcome> done) {
+        Lane lane = sender.lane;
         String topic = partition.topic();
         if (lane.isBroken) done.accept(new Outcome.Unknown("an earlier write of this connection has failed"));
         else if (metadata.image().topics().containsKey(topic))
-            appender.append(partition, lane, records, (offset, failure) -> {
+            appender.append(partition, sender, records, (offset, failure) -> {
                 Outcome outcome = failure == null ? new Outcome.Written(offset) : outcome(CallFailure.of(failure));
                 if (outcome instanceof Outcome.Unknown) {
                     lane.isBroken = true;
@@ -95,15 +112,20 @@ final class Writers implements Appender.Gate<Lane> {
         } else done.accept(missing(topic));
     }
 
+    /** See {@link ReadIndex#await}. */
+    CompletableFuture<Void> awaitOlderValues(List<String> names) {
+        return readIndex.apply(names);
+    }
+
     WriterFences fences() {
         return fences;
     }
 
     @Override
-    public Appender.Fence fence(TopicPartition partition, List<Write<Lane>> batch) {
+    public Appender.Fence fence(TopicPartition partition, List<Write<Sender>> batch) {
         if (partition.topic().equals(MqttTopics.STATE)) return Appender.Fence.NONE;
         return fence(partition, () -> {
-            for (Write<Lane> write : batch) if (!write.sender().mayWrite.getAsBoolean()) return false;
+            for (Write<Sender> write : batch) if (!write.sender().lane.mayWrite.getAsBoolean()) return false;
             return true;
         });
     }
@@ -132,19 +154,27 @@ final class Writers implements Appender.Gate<Lane> {
     }
 
     @Override
-    public CompletionStage<List<Write<Lane>>> admit(TopicPartition partition, List<Write<Lane>> batch) {
-        CompletableFuture<?> held = awaitSessions(partition).toCompletableFuture();
+    public CompletionStage<List<Write<Sender>>> admit(TopicPartition partition, List<Write<Sender>> batch) {
+        List<String> names = new ArrayList<>();
+        for (Write<Sender> write : batch) if (write.sender().name != null) names.add(write.sender().name);
+        CompletableFuture<?> held = awaitOlderValues(names).thenCompose(read -> awaitSessions(partition));
         return held.handleAsync(
                 (renewed, failure) -> {
                     if (failure != null) throw unavailable(STATE_UNREADABLE);
-                    List<Write<Lane>> admitted = new ArrayList<>(batch.size());
-                    for (Write<Lane> write : batch) {
-                        if (!write.sender().isBroken && write.sender().mayWrite.getAsBoolean()) admitted.add(write);
+                    List<Write<Sender>> admitted = new ArrayList<>(batch.size());
+                    for (Write<Sender> write : batch) {
+                        if (!write.sender().lane.isBroken && write.sender().lane.mayWrite.getAsBoolean()) admitted.add(write);
                         else write.fail(unavailable(TAKEN_OVER));
                     }
                     return admitted;
                 },
                 held.isDone() ? Runnable::run : executor);
+    }
+
+    @Override
+    public List<LogRecord> records(Write<Sender> write) {
+        Sender sender = write.sender();
+        return sender.name == null ? write.records() : Lists.transform(write.records(), sender.order::apply);
     }
 
     private static RefusedException unavailable(Outcome.Unknown outcome) {

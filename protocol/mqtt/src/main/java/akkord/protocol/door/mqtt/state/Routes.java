@@ -61,11 +61,21 @@ public final class Routes {
 
     /** The topics that may hold messages of the MQTT topic, by its present route or an earlier one. */
     public List<String> possibleTopicsOf(String mqttTopic) {
+        return possibleTopicsOf(List.of(mqttTopic));
+    }
+
+    /** The topics that may hold messages of one of the MQTT topics. */
+    public List<String> possibleTopicsOf(List<String> mqttTopics) {
+        if (stored.isEmpty()) return List.of(defaultTopic);
         List<String> topics = new ArrayList<>(List.of(defaultTopic));
         for (MqttStoredRoute route : stored)
-            if (!topics.contains(route.getTopic()) && TopicFilters.covers(route.getFilter(), mqttTopic))
-                topics.add(route.getTopic());
+            if (!topics.contains(route.getTopic()) && coversAny(route, mqttTopics)) topics.add(route.getTopic());
         return topics;
+    }
+
+    private static boolean coversAny(MqttStoredRoute route, List<String> mqttTopics) {
+        for (String each : mqttTopics) if (TopicFilters.covers(route.getFilter(), each)) return true;
+        return false;
     }
 
     /** The topics to which a message that matches the filter may be routed. */
@@ -86,6 +96,11 @@ public final class Routes {
 
     public boolean isRouted(String topic) {
         return activeTopics.contains(topic);
+    }
+
+    /** Whether a route to the topic was removed after the time. */
+    public boolean wasRoutedAfter(String topic, long millis) {
+        return stored.stream().anyMatch(route -> route.getRemovedMs() > millis && route.getTopic().equals(topic));
     }
 
     /** The topics that subscribers read, each with its first offsets. Includes those of routes that were removed after the time. */

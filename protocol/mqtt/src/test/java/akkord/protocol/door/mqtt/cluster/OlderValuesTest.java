@@ -49,13 +49,13 @@ class OlderValuesTest {
     }
 
     @Test
-    void aPartitionThatGetsNoNewValuesOfTheTopicIsFollowedOnlyAsFarAsItWasRead() {
+    void onlyARuleByKeyInTheMessagesOwnTopicSparesTheWaitForAFormerLeader() {
         setTopic("mqtt", DEFAULT, 1, Map.of("akkord.routing.by", "key"));
         setTopic("plant", PLANT, 0, Map.of());
         assertThat(predecessors("plant/valve")).containsExactly(Predecessor.endOfEpoch(FIRST, 0));
 
         readFirstPartition();
-        assertThat(predecessors("plant/valve")).containsExactly(new Predecessor(FIRST, 4));
+        assertThat(predecessors("plant/valve")).containsExactly(Predecessor.endOfEpoch(FIRST, 0), new Predecessor(FIRST, 4));
         assertThat(predecessors("lamp")).containsExactly(new Predecessor(FIRST, 4));
     }
 

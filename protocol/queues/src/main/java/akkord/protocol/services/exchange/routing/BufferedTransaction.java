@@ -278,7 +278,7 @@ final class BufferedTransaction implements Transaction {
         private CompletionStage<Void> planSpace() {
             if (forSpace.isEmpty()) return completedFuture(null);
             Space space = broker.context.space().get();
-            return space.writable()
+            return all(forSpace.stream().map(message -> space.writable(message.record())))
                     .thenRun(() -> forSpace.forEach(message -> {
                         Space.Placed placed = space.place(message.record());
                         work.publishToPartition(placed.partition(), QueueMessage.of(placed.record()));

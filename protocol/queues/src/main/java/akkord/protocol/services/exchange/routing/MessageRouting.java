@@ -219,7 +219,7 @@ final class MessageRouting {
     private CompletableFuture<Routed> appendToSpace(QueueMessage message, Predicate<Endpoint> skips) {
         Space space = context.space().get();
         return spaceWrites
-                .<Void>after(space.writable(), () -> {
+                .<Void>after(awaitWritable(space, message.record()), () -> {
                     Space.Placed placed = space.place(message.record());
                     TopicPartition to = placed.partition();
                     Endpoint topic = Endpoint.topic(to.topic());
@@ -235,6 +235,15 @@ final class MessageRouting {
                 .exceptionallyCompose(failure -> message.copyId() == null ? notAsFull(failure) : failedFuture(failure))
                 .thenApply(stored -> Routed.UNROUTABLE)
                 .toCompletableFuture();
+    }
+
+    /** Counts the record in the memory budget while it waits. */
+    private CompletableFuture<Void> awaitWritable(Space space, LogRecord record) {
+        CompletableFuture<Void> writable = space.writable(record);
+        if (writable.isDone()) return writable;
+        MemoryAccount memory = context.memory().open(Pool.IN_FLIGHT);
+        if (!memory.tryReserve(record.writingBytes())) return failedFuture(MemoryAccount.refusal());
+        return writable.whenComplete((ready, failure) -> memory.close());
     }
 
     /** Writes a message of the default exchange whose routing key names a stream. */

@@ -1,0 +1,308 @@
+package akkord.protocol.door.mqtt.cluster;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akkord.protocol.codec.LogRecord;
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.mqtt.state.Routes;
+import akkord.protocol.grpc.v1.MqttStoredRoute;
+import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.services.client.EpochOffset;
+import akkord.protocol.services.client.LeaderEpochs;
+import akkord.protocol.services.client.TopicCalls.Bounds;
+import akkord.protocol.services.fanout.core.Dispatcher;
+import akkord.protocol.services.fanout.core.FilterSyntax;
+import akkord.protocol.services.fanout.core.HeldBytes;
+import akkord.protocol.services.fanout.core.Inbox;
+import akkord.protocol.services.fanout.core.Match;
+import akkord.protocol.services.fanout.core.Ordering;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Three nodes publish values of one MQTT topic to any partition, and read the logs and the routes late. Leaders die, requests fail, and a
+ * route appears. Each node's subscriber must get a value after all those that were acknowledged before it was sent.
+ */
+class ValueOrderSimulationTest {
+
+    private static final int SEEDS = Integer.getInteger("akkord.mqtt.seeds", 200);
+    private static final int NODES = 3;
+    private static final String NAME = "plant/valve";
+    private static final List<String> TOPICS = List.of("mqtt", "plant", MqttTopics.STATE);
+    private static final Routes NO_ROUTES = new Routes("mqtt", List.of());
+    private static final Routes NEW_ROUTES = new Routes(
+            "mqtt", List.of(MqttStoredRoute.newBuilder().setFilter("plant/#").setTopic("plant").build()));
+
+    enum Fault {
+        NONE,
+        SKIPS_READ_INDEX,
+        JOINS_ROUND_UNDER_WAY,
+        IGNORES_SILENT_LEADER,
+        TRUSTS_HIGH_WATERMARK_OF_NEW_LEADER,
+        PUBLISHES_WITH_OLD_ROUTES,
+        DELIVERS_WITH_OLD_ROUTES
+    }
+
+    @Test
+    void everySubscriberGetsAcknowledgedValuesBeforeLaterOnes() {
+        assertThat(LongStream.range(0, SEEDS).filter(seed -> !new History(seed, Fault.NONE).keepsOrder()))
+                .as("the seeds that break the order")
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Fault.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void aPlantedFaultIsFound(Fault fault) {
+        assertThat(LongStream.range(0, 5000).anyMatch(seed -> !new History(seed, fault).keepsOrder())).isTrue();
+    }
+
+    @Test
+    void aNodeThatLeadsAllPartitionsDoesNotWait() {
+        History history = new History(0, Fault.NONE);
+        for (Log log : history.logs) log.leader = 0;
+
+        assertThat(history.nodes.get(0).index.await(List.of(NAME))).isCompleted();
+        assertThat(history.tasks).isEmpty();
+    }
+
+    private static final class Log {
+        final TopicPartition name;
+        final TopicIdPartition id;
+        final List<LogRecord> records = new ArrayList<>();
+        final Map<Integer, Long> epochEnds = new HashMap<>();
+        int leader;
+        int epoch;
+        long highWatermark;
+
+        Log(String topic, int number) {
+            name = new TopicPartition(topic, number);
+            id = new TopicIdPartition(new TopicId(1, TOPICS.indexOf(topic)), number);
+            leader = number;
+        }
+
+        void append(LogRecord record) {
+            records.add(record.at(records.size(), 0).inEpoch(epoch));
+            highWatermark = records.size();
+        }
+
+        void changeLeader(int next) {
+            epochEnds.put(epoch++, (long) records.size());
+            leader = next;
+            highWatermark = Math.max(0, records.size() - 1);
+        }
+
+        LeaderEpochs epochs() {
+            return new LeaderEpochs(epoch, ImmutableSortedMap.copyOf(epochEnds));
+        }
+
+        PartitionImage image() {
+            List<Integer> none = List.of();
+            return new PartitionImage(leader, epoch, 0, List.of(0, 1, 2), List.of(0, 1, 2), none, none, none, none, false, false);
+        }
+    }
+
+    private static final class History {
+        final Random random;
+        final Fault fault;
+        final List<Log> logs = new ArrayList<>();
+        final List<Node> nodes = new ArrayList<>();
+
+        /** Run in any order. */
+        final List<Runnable> tasks = new ArrayList<>();
+
+        final List<Integer> acknowledged = new ArrayList<>();
+
+        /** By value: how many values were acknowledged when it was sent. */
+        final List<Integer> olderCounts = new ArrayList<>();
+
+        History(long seed, Fault fault) {
+            random = new Random(new Random(seed).nextLong());
+            this.fault = fault;
+            for (String topic : TOPICS) for (int number = 0; number < NODES; number++) logs.add(new Log(topic, number));
+            for (int id = 0; id < NODES; id++) nodes.add(new Node(this, id));
+        }
+
+        boolean keepsOrder() {
+            int routeStep = random.nextInt(100);
+            for (int step = 0; step < 150; step++) {
+                Node node = nodes.get(random.nextInt(NODES));
+                Log log = logs.get(random.nextInt(2 * NODES));
+                int choice = random.nextInt(100);
+                if (step == routeStep) {
+                    log(ReadIndex.ROUTES).append(new LogRecord(null, null, List.of()));
+                    node.readRoutes();
+                } else if (choice < 10) node.publish();
+                else if (choice < 13) log.changeLeader(random.nextBoolean() ? node.id : PartitionImage.NO_LEADER);
+                else if (choice < 45) node.read(log);
+                else runTask();
+            }
+            for (Log log : logs) if (log.leader == PartitionImage.NO_LEADER) log.changeLeader(0);
+            while (!tasks.isEmpty()) runTask();
+            for (Node node : nodes) {
+                node.readRoutes();
+                logs.forEach(node::read);
+                assertThat(node.received).hasSameSizeAs(olderCounts);
+            }
+            return nodes.stream().allMatch(node -> isInOrder(node.received));
+        }
+
+        private boolean isInOrder(List<Integer> received) {
+            return IntStream.range(0, received.size()).allMatch(index -> received.subList(0, index)
+                    .containsAll(acknowledged.subList(0, olderCounts.get(received.get(index)))));
+        }
+
+        private void runTask() {
+            if (!tasks.isEmpty()) tasks.remove(random.nextInt(tasks.size())).run();
+        }
+
+        Log log(TopicPartition partition) {
+            return logs.get(NODES * TOPICS.indexOf(partition.topic()) + partition.partition());
+        }
+
+        CompletableFuture<Void> later() {
+            CompletableFuture<Void> due = new CompletableFuture<>();
+            tasks.add(() -> due.complete(null));
+            return due;
+        }
+
+        void append(Log log, LogRecord record, int value) {
+            tasks.add(() -> {
+                if (log.leader == PartitionImage.NO_LEADER) append(log, record, value);
+                else {
+                    log.append(record);
+                    acknowledged.add(value);
+                }
+            });
+        }
+    }
+
+    /** Has the real read index, headers and dispatcher. */
+    private static final class Node implements ReadIndex.Source, Ordering {
+        final History history;
+        final int id;
+        final KnownOffsets known = new KnownOffsets();
+        final ReadIndex index = new ReadIndex(this, known, NODES);
+        final OlderValues order = new OlderValues(known, NODES, this::topic, this::routes, count -> IntStream.empty());
+        final ReadTopics topics = new ReadTopics(this::syncRoutes);
+        final Dispatcher dispatcher =
+                new Dispatcher(FilterSyntax.MQTT, (topic, record) -> NAME, this, new HeldBytes(1 << 20, 1 << 20));
+        final Inbox inbox = dispatcher.resume(Map.of(), List.of(NAME), () -> {});
+        final Map<Log, Integer> heads = new HashMap<>();
+        final List<Integer> received = new ArrayList<>();
+        CompletableFuture<Void> lastRound = completedFuture(null);
+        long routesEnd;
+
+        Node(History history, int id) {
+            this.history = history;
+            this.id = id;
+            topics.set(Set.of("mqtt"));
+        }
+
+        void publish() {
+            int value = history.olderCounts.size();
+            history.olderCounts.add(history.acknowledged.size());
+            TopicPartition to = new TopicPartition(routes().topicOf(NAME), history.random.nextInt(NODES));
+            LogRecord record = new LogRecord(null, ByteString.copyFromUtf8(Integer.toString(value)), List.of());
+            if (history.fault != Fault.SKIPS_READ_INDEX && (history.fault != Fault.JOINS_ROUND_UNDER_WAY || lastRound.isDone()))
+                lastRound = index.await(List.of(NAME));
+            lastRound.thenRun(() -> history.append(history.log(to), order.follow(record, NAME, "device", to, List.of()), value));
+        }
+
+        void read(Log log) {
+            if (log.leader == PartitionImage.NO_LEADER || !topics.names().contains(log.name.topic())) return;
+            int head = heads.getOrDefault(log, 0);
+            int end = log.records.size();
+            heads.put(log, end);
+            known.leaderFound(log.id, log.epochs());
+            known.reached(log.id, end - 1);
+            dispatcher.addPartition(log.name.topic(), log.id, EpochOffset.ZERO, head, log.epochs());
+            dispatcher.changeLeader(log.id, head, log.epochs());
+            dispatcher.append(log.id, log.records.subList(head, end), end);
+            for (Match match = dispatcher.poll(inbox); match != null; match = dispatcher.poll(inbox))
+                received.add(Integer.valueOf(match.record().record().valueOrEmpty().toStringUtf8()));
+        }
+
+        void readRoutes() {
+            routesEnd = history.log(ReadIndex.ROUTES).records.size();
+            topics.set(routes().topics());
+        }
+
+        @Override
+        public TopicImage topic(String name) {
+            List<Log> own = history.logs.stream().filter(log -> log.name.topic().equals(name)).toList();
+            return new TopicImage(name, own.get(0).id.topic(), false, Map.of(), own.stream().map(Log::image).toList());
+        }
+
+        @Override
+        public Routes routes() {
+            return routesEnd == 0 ? NO_ROUTES : NEW_ROUTES;
+        }
+
+        @Override
+        public long routesEnd() {
+            return history.fault == Fault.PUBLISHES_WITH_OLD_ROUTES ? Long.MAX_VALUE : routesEnd;
+        }
+
+        @Override
+        public CompletionStage<Void> syncRoutes() {
+            return history.later().thenRun(this::readRoutes);
+        }
+
+        @Override
+        public @Nullable EpochOffset localEnd(TopicPartition partition) {
+            Log log = history.log(partition);
+            return log.leader == id && log.highWatermark == log.records.size() ? new EpochOffset(log.highWatermark, log.epoch) : null;
+        }
+
+        @Override
+        public CompletionStage<Map<TopicPartition, Bounds>> askLeaders(Collection<TopicPartition> partitions) {
+            Map<TopicPartition, Bounds> ends = new HashMap<>();
+            int silent = history.random.nextInt(5 * NODES);
+            for (TopicPartition partition : partitions) {
+                Log log = history.log(partition);
+                LeaderEpochs epochs = history.fault == Fault.TRUSTS_HIGH_WATERMARK_OF_NEW_LEADER
+                        ? new LeaderEpochs(log.epoch, ImmutableSortedMap.of())
+                        : log.epochs();
+                if (log.leader != silent) ends.put(partition, new Bounds(0, log.highWatermark, log.highWatermark, false, epochs));
+            }
+            return history.later().thenApply(arrived -> ends);
+        }
+
+        @Override
+        public CompletionStage<Void> retry(Supplier<CompletionStage<Boolean>> attempt) {
+            return attempt.get().thenCompose(isDone ->
+                    isDone || history.fault == Fault.IGNORES_SILENT_LEADER ? completedFuture(null) : retry(attempt));
+        }
+
+        @Override
+        public List<Predecessor> predecessors(LogRecord record) {
+            return record.headers().isEmpty() ? List.of() : PublisherOrder.parse(record.headers().get(0).valueOrEmpty().toStringUtf8());
+        }
+
+        @Override
+        public boolean willBeRead(TopicIdPartition partition) {
+            String topic = partition.topic().equals(topic("mqtt").id()) ? "mqtt" : "plant";
+            return history.fault == Fault.DELIVERS_WITH_OLD_ROUTES ? topics.names().contains(topic) : topics.mayInclude(topic);
+        }
+    }
+}
