@@ -112,6 +112,15 @@ final class ClientSubscribing implements Subscribing {
     }
 
     @Override
+    public boolean waitsFor(String mqttTopic, TopicIdPartition partition) {
+        String topic = broker.metadata().image().topicNames().get(partition.topic());
+        return topic != null
+                && broker.settings().orderedTopicsMax() > 0
+                && !broker.settings().overtakesOfflinePartitions()
+                && broker.state().routes().possibleTopicsOf(mqttTopic).contains(topic);
+    }
+
+    @Override
     public long retainedEnd() {
         return broker.retained().endOffset();
     }

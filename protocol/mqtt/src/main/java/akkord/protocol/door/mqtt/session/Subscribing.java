@@ -65,6 +65,9 @@ public interface Subscribing {
 
     boolean isLeaderless(TopicIdPartition partition);
 
+    /** Whether a message of the MQTT topic waits for the partition, which may have an older value. */
+    boolean waitsFor(String mqttTopic, TopicIdPartition partition);
+
     /** A shared filter joins its subscription, and any other is matched from the {@link #position} on. */
     void add(String filter);
 

@@ -73,6 +73,9 @@ final class Subscriptions {
     private @Nullable RetainedSearch search;
     private @Nullable RetainedCheck check;
 
+    /** A polled message that waits until the held-back retained messages are sent. */
+    private @Nullable Match deferred;
+
     /** The position when the search began. Nothing is polled until it ends. */
     private Map<TopicIdPartition, EpochOffset> searchPosition = Map.of();
 
@@ -156,7 +159,7 @@ final class Subscriptions {
 
     /** An estimate of the heap of the subscriptions, and of the retained messages that wait for the client. */
     long heapBytes() {
-        return bytes + (search == null ? 0 : search.bytes()) + (check == null ? 0 : check.bytes());
+        return bytes + (search == null ? 0 : search.bytes()) + (check == null ? 0 : check.bytes()) + (deferred == null ? 0 : deferred.record().record().heapBytes());
     }
 
     /**
@@ -323,12 +326,17 @@ final class Subscriptions {
         syncRetained(() -> {});
     }
 
-    /** The source's position, before a record that waits for its check. */
+    /** The source's position, before a record that waits. */
     private Map<TopicIdPartition, EpochOffset> position() {
-        Match held = check == null ? null : check.held();
+        Match held = held();
         if (held == null) return source.position();
         return PartitionLanes.with(
                 source.position(), held.record().partition(), held.record().position());
+    }
+
+    /** The record that was polled, and waits for its check or for retained messages. */
+    private @Nullable Match held() {
+        return deferred != null || check == null ? deferred : check.held();
     }
 
     private @Nullable WithMessage nextRetained() {
@@ -372,14 +380,28 @@ final class Subscriptions {
 
     private @Nullable WithMessage nextLogged() {
         while ((check == null || !check.isWaiting()) && takeStep()) {
-            Match match = check != null && check.held() != null ? check.held() : source.poll();
+            Match held = held();
+            Match match = held != null ? held : source.poll();
             if (match == null) break;
             SharedRecord record = match.record();
             Message message = record.decoded(Message.class, Subscriptions::message);
+            deferred = followsHeldBack(match, message) ? match : null;
+            if (deferred != null) break;
             Delivery delivery = delivery(match, message);
             if (delivery != null && isWanted(message, record.topic())) return new WithMessage(delivery, message);
         }
         return null;
+    }
+
+    /** Whether an older retained value could follow the message. A retained message replaces that value, so it need not wait. */
+    private boolean followsHeldBack(Match match, Message message) {
+        if (leaderCheck == LeaderCheck.NONE || message.retain()) return false;
+        for (String filter : match.filters()) {
+            Subscription subscription = byFilter.get(filter);
+            if (subscription == null) continue;
+            for (TopicIdPartition lane : subscription.heldBack.keySet()) if (source.waitsFor(message.topic(), lane)) return true;
+        }
+        return false;
     }
 
     /** One delivery for all matching subscriptions, with their highest QoS. Null if none of them wants the message, or it waits for its check. */

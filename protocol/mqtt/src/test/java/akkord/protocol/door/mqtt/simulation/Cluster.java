@@ -271,11 +271,14 @@ final class Cluster {
         late.connect(nodes.get(0));
         rest(2500);
         world.check("current".equals(late.lastValues.get("live/1")), "the other partition's value is held back");
+        logs.appendAfterOtherPartition(Client.message("live/0", "newer", 1, false), Logs.partitionOf("live/1"));
+        world.settle();
         late.disconnect();
         world.settle();
         late.connect(world.anyOf(nodes));
         calmDown();
         world.check("current".equals(late.lastValues.get("live/0")), "the held-back value never comes");
+        world.check("newer".equals(late.lastPayloads.get("live/0")), "the held-back value follows a newer one");
     }
 
     /**

@@ -416,6 +416,11 @@ final class Connection implements ClientLink, StateLog, Publishing {
         }
 
         @Override
+        public boolean waitsFor(String mqttTopic, TopicIdPartition partition) {
+            return world.fault != Fault.OVERTAKES_HELD_BACK;
+        }
+
+        @Override
         public long retainedEnd() {
             return world.fault == Fault.TAKES_OLD_RETAINED_END ? Cluster.RETAINED : node.retainedOffset;
         }

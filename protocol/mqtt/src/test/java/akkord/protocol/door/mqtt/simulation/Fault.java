@@ -59,6 +59,8 @@ enum Fault {
     IGNORES_EPOCH_ENDS,
     /** The holder of retained messages does not tell that it lacks a partition's last records. */
     HIDES_UNREACHED_HEADS,
+    /** A message without the retain flag does not wait for its topic's held-back retained message. */
+    OVERTAKES_HELD_BACK,
     /** A checkpoint does not show that retained messages are held back. */
     FORGETS_HELD_BACK;
 
