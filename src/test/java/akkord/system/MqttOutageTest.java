@@ -3,23 +3,23 @@ package akkord.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Maps;
-import com.google.common.collect.ContiguousSet;
-import com.google.common.collect.Streams;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import akkord.system.mqtt.MqttSocket;
+import com.google.common.collect.ContiguousSet;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,8 @@ class MqttOutageTest {
 
     @Test
     void aValueStopsWaitingForARecordThatTheLeaderDoesNotHave(@TempDir Path folder) throws Exception {
-        try (RunningNode node = RunningNode.start(folder, "--mqtt-port=" + port, SHORT_WAIT, "-Dbroker.num.partitions=17");
+        try (RunningNode node =
+                        RunningNode.start(folder, "--mqtt-port=" + port, SHORT_WAIT, "-Dbroker.num.partitions=17");
                 MqttSocket dashboard = connect("dashboard").subscribe("lamp", 1);
                 Admin admin = Admin.create(kafka(node));
                 var producer = new KafkaProducer<>(kafka(node), new StringSerializer(), new StringSerializer())) {
@@ -46,7 +47,9 @@ class MqttOutageTest {
                     .iterator()
                     .next()
                     .topicId();
-            assertThat(producer.partitionsFor("mqtt")).as("ordered-topics-max caps num.partitions").hasSize(16);
+            assertThat(producer.partitionsFor("mqtt"))
+                    .as("ordered-topics-max caps num.partitions")
+                    .hasSize(16);
             ProducerRecord<String, String> record = new ProducerRecord<>("mqtt", 0, "lamp", "on");
             for (String name : List.of("mqtt-qos", "mqtt-client-id", "mqtt-retain"))
                 record.headers().add(name, "1".getBytes(UTF_8));
@@ -106,7 +109,8 @@ class MqttOutageTest {
         List<String> values = IntStream.range(0, 60).mapToObj(Integer::toString).toList();
         connect("away").subscribe("level", 1).disconnect();
         List<MqttSocket> devices = IntStream.range(0, 3)
-                .mapToObj(node -> MqttSocket.open(port + node).connect(MqttSocket.client("gauge" + node).persistent()))
+                .mapToObj(node -> MqttSocket.open(port + node)
+                        .connect(MqttSocket.client("gauge" + node).persistent()))
                 .toList();
         for (int number = 0; number < values.size(); number++)
             devices.get(number % 3).publish("level", values.get(number), number % 10 == 0 ? 2 : 1, false);
@@ -119,12 +123,15 @@ class MqttOutageTest {
     /** In a large topic, a node learns of new leaders only by reading. Until then its messages name the ends of epochs. */
     private static void awaitKnownLeaders(MqttSocket device, RunningNode node) {
         try (var consumer = new KafkaConsumer<>(kafka(node), new StringDeserializer(), new StringDeserializer())) {
-            consumer.assign(IntStream.range(0, 17).mapToObj(number -> new TopicPartition("large", number)).toList());
+            consumer.assign(IntStream.range(0, 17)
+                    .mapToObj(number -> new TopicPartition("large", number))
+                    .toList());
             consumer.seekToBeginning(List.of());
             Eventually.holds("a message names no end of an epoch", Duration.ofSeconds(60), () -> {
                 device.publish("large/valve", "open", 1, true);
-                return Streams.stream(consumer.poll(Duration.ofMillis(100)))
-                        .anyMatch(record -> !new String(record.headers().lastHeader("mqtt-after").value(), UTF_8).contains(":e"));
+                return Streams.stream(consumer.poll(Duration.ofMillis(100))).anyMatch(record -> !new String(
+                                record.headers().lastHeader("mqtt-after").value(), UTF_8)
+                        .contains(":e"));
             });
         }
     }

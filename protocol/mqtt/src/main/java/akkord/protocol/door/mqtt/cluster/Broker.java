@@ -144,15 +144,18 @@ public final class Broker {
                 new WriterFences(new WriterFences.Context(
                         services.ownWrites(),
                         metadata,
-                        spread, () -> nodes().self(),
+                        spread,
+                        () -> nodes().self(),
                         readTopics::names,
                         () -> watches().sync(),
                         () -> fanOut().sync(),
                         settings.stateTimeout(),
-                        system.executionContext())), this::awaitOlderValues);
+                        system.executionContext())),
+                this::awaitOlderValues);
         StateStore store = new StateStore(writers, settings.defaultTopic());
         state = store;
-        ClusterView view = new ClusterView(metadata, store, services.sharedReader(), node.topics(), settings, system.executionContext());
+        ClusterView view = new ClusterView(
+                metadata, store, services.sharedReader(), node.topics(), settings, system.executionContext());
         readIndex = new ReadIndex(view, known, settings.orderedTopicsMax());
         nodes = new LiveNodes(context.nodeId(), metadata, settings.nodeTimeout(), state.nodes());
         fanOut = services.sharedReader()
@@ -196,7 +199,8 @@ public final class Broker {
                 retained,
                 new WillRights(state, services),
                 known,
-new OlderValues(known, settings.orderedTopicsMax(), view::topic, store::routes, store::partitionCountsBelow));
+                new OlderValues(
+                        known, settings.orderedTopicsMax(), view::topic, store::routes, store::partitionCountsBelow));
 
         shares = new SharedSubscriptions(
                 new SharedSubscriptions.Context(

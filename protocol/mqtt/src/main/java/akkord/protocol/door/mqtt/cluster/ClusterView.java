@@ -1,24 +1,24 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.state.Routes;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.client.TopicCalls.Bounds;
+import akkord.protocol.services.fanout.SharedReader;
+import akkord.protocol.time.Stages;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import akkord.protocol.metadata.MetadataCache;
-import akkord.protocol.services.fanout.SharedReader;
-import java.util.concurrent.Executor;
-import akkord.protocol.time.Stages;
-import java.util.concurrent.TimeUnit;
-import akkord.protocol.domain.RefusedException;
-import akkord.protocol.domain.ErrorCode;
 
 /** Connects the {@link ReadIndex} to the node's metadata, its routes and the partitions' leaders. Any thread. */
 record ClusterView(
@@ -38,7 +38,9 @@ record ClusterView(
         Routes routes = routes();
         boolean isRead = routes.isRouted(name)
                 || name.equals(MqttTopics.STATE)
-                || routes.wasRoutedAfter(name, System.currentTimeMillis() - settings.backlogRetention().toMillis());
+                || routes.wasRoutedAfter(
+                        name,
+                        System.currentTimeMillis() - settings.backlogRetention().toMillis());
         return isRead ? metadata.image().topics().get(name) : null;
     }
 

@@ -1,12 +1,12 @@
 package akkord.protocol.door.mqtt.cluster;
 
-import akkord.protocol.metadata.TopicImage;
-import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.MetadataCache;
-import java.util.Map;
+import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.metadata.TopicImage;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Delays the first write to a new partition or leader until the other nodes know of it. Otherwise their {@link ReadIndex} and their
@@ -30,10 +30,11 @@ final class LeaderSpread {
         if (topic == null) return CompletableFuture.completedFuture(null);
         Spread last = byTopic.get(name);
         if (last != null && last.topic == topic) return last.done;
-        CompletableFuture<Void> done =
-                last != null && last.topic.id().equals(topic.id()) && epochs(last.topic).equals(epochs(topic))
-                        ? last.done
-                        : metadata.spread().toCompletableFuture();
+        CompletableFuture<Void> done = last != null
+                        && last.topic.id().equals(topic.id())
+                        && epochs(last.topic).equals(epochs(topic))
+                ? last.done
+                : metadata.spread().toCompletableFuture();
         byTopic.put(name, new Spread(topic, done));
         return done;
     }

@@ -109,7 +109,8 @@ final class NodeSpace implements Space {
     }
 
     private CompletableFuture<Void> awaitOrder(String name) {
-        return broker.awaitOlderValues(List.of(name)).thenCompose(read -> spread.await(state.routes().topicOf(name)));
+        return broker.awaitOlderValues(List.of(name))
+                .thenCompose(read -> spread.await(state.routes().topicOf(name)));
     }
 
     @Override

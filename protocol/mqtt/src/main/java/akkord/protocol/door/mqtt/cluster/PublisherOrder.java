@@ -116,6 +116,7 @@ final class PublisherOrder implements Ordering {
         if (allowsOvertaking) return true;
         if (unreadable.topic().equals(record.partition().topic())) return false;
         String topic = metadata.image().topicNames().get(unreadable.topic());
-        return topic == null || !routes.get().possibleTopicsOf(record.record().keyText()).contains(topic);
+        return topic == null
+                || !routes.get().possibleTopicsOf(record.record().keyText()).contains(topic);
     }
 }

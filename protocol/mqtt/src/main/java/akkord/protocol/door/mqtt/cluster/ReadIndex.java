@@ -14,8 +14,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -125,7 +125,8 @@ final class ReadIndex {
 
     /** A new leader's high watermark may be below records that the former leader has acknowledged. */
     private static EpochOffset acknowledgedEnd(Bounds log) {
-        long inherited = log.epochs().current() > 0 ? log.epochs().endOf(log.epochs().current() - 1) : 0;
+        long inherited =
+                log.epochs().current() > 0 ? log.epochs().endOf(log.epochs().current() - 1) : 0;
         return log.at(Math.max(log.highWatermark(), inherited == Long.MAX_VALUE ? 0 : inherited));
     }
 

@@ -2,10 +2,6 @@ package akkord.protocol.door.mqtt.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.collect.Lists;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
@@ -19,6 +15,7 @@ import akkord.protocol.partition.EventLoops;
 import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.Appender.Write;
 import akkord.protocol.services.client.CallFailure;
+import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +24,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Passes MQTT's records to the {@link Appender}, while the node has its lease and their connection is not taken over. Any thread. */
 final class Writers implements Appender.Gate<Writers.Sender> {
@@ -56,7 +56,8 @@ final class Writers implements Appender.Gate<Writers.Sender> {
             MqttSettings settings,
             Executor executor,
             StateLease lease,
-            WriterFences fences, Function<List<String>, CompletableFuture<Void>> readIndex) {
+            WriterFences fences,
+            Function<List<String>, CompletableFuture<Void>> readIndex) {
         this.readIndex = readIndex;
         this.fences = fences;
         this.lease = lease;
@@ -163,7 +164,8 @@ final class Writers implements Appender.Gate<Writers.Sender> {
                     if (failure != null) throw unavailable(STATE_UNREADABLE);
                     List<Write<Sender>> admitted = new ArrayList<>(batch.size());
                     for (Write<Sender> write : batch) {
-                        if (!write.sender().lane.isBroken && write.sender().lane.mayWrite.getAsBoolean()) admitted.add(write);
+                        if (!write.sender().lane.isBroken
+                                && write.sender().lane.mayWrite.getAsBoolean()) admitted.add(write);
                         else write.fail(unavailable(TAKEN_OVER));
                     }
                     return admitted;

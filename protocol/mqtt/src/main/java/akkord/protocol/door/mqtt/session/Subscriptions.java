@@ -159,7 +159,10 @@ final class Subscriptions {
 
     /** An estimate of the heap of the subscriptions, and of the retained messages that wait for the client. */
     long heapBytes() {
-        return bytes + (search == null ? 0 : search.bytes()) + (check == null ? 0 : check.bytes()) + (deferred == null ? 0 : deferred.record().record().heapBytes());
+        return bytes
+                + (search == null ? 0 : search.bytes())
+                + (check == null ? 0 : check.bytes())
+                + (deferred == null ? 0 : deferred.record().record().heapBytes());
     }
 
     /**
@@ -399,7 +402,8 @@ final class Subscriptions {
         for (String filter : match.filters()) {
             Subscription subscription = byFilter.get(filter);
             if (subscription == null) continue;
-            for (TopicIdPartition lane : subscription.heldBack.keySet()) if (source.waitsFor(message.topic(), lane)) return true;
+            for (TopicIdPartition lane : subscription.heldBack.keySet())
+                if (source.waitsFor(message.topic(), lane)) return true;
         }
         return false;
     }

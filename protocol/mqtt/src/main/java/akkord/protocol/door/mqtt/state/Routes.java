@@ -100,7 +100,9 @@ public final class Routes {
 
     /** Whether a route to the topic was removed after the time. */
     public boolean wasRoutedAfter(String topic, long millis) {
-        return stored.stream().anyMatch(route -> route.getRemovedMs() > millis && route.getTopic().equals(topic));
+        return stored.stream()
+                .anyMatch(route ->
+                        route.getRemovedMs() > millis && route.getTopic().equals(topic));
     }
 
     /** The topics that subscribers read, each with its first offsets. Includes those of routes that were removed after the time. */

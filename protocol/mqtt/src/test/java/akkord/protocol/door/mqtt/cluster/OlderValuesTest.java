@@ -55,7 +55,8 @@ class OlderValuesTest {
         assertThat(predecessors("plant/valve")).containsExactly(Predecessor.endOfEpoch(FIRST, 0));
 
         readFirstPartition();
-        assertThat(predecessors("plant/valve")).containsExactly(Predecessor.endOfEpoch(FIRST, 0), new Predecessor(FIRST, 4));
+        assertThat(predecessors("plant/valve"))
+                .containsExactly(Predecessor.endOfEpoch(FIRST, 0), new Predecessor(FIRST, 4));
         assertThat(predecessors("lamp")).containsExactly(new Predecessor(FIRST, 4));
     }
 

@@ -27,8 +27,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -51,7 +51,11 @@ class ValueOrderSimulationTest {
     private static final List<String> TOPICS = List.of("mqtt", "plant", MqttTopics.STATE);
     private static final Routes NO_ROUTES = new Routes("mqtt", List.of());
     private static final Routes NEW_ROUTES = new Routes(
-            "mqtt", List.of(MqttStoredRoute.newBuilder().setFilter("plant/#").setTopic("plant").build()));
+            "mqtt",
+            List.of(MqttStoredRoute.newBuilder()
+                    .setFilter("plant/#")
+                    .setTopic("plant")
+                    .build()));
 
     enum Fault {
         NONE,
@@ -73,7 +77,8 @@ class ValueOrderSimulationTest {
     @ParameterizedTest
     @EnumSource(value = Fault.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void aPlantedFaultIsFound(Fault fault) {
-        assertThat(LongStream.range(0, 5000).anyMatch(seed -> !new History(seed, fault).keepsOrder())).isTrue();
+        assertThat(LongStream.range(0, 5000).anyMatch(seed -> !new History(seed, fault).keepsOrder()))
+                .isTrue();
     }
 
     @Test
@@ -117,7 +122,8 @@ class ValueOrderSimulationTest {
 
         PartitionImage image() {
             List<Integer> none = List.of();
-            return new PartitionImage(leader, epoch, 0, List.of(0, 1, 2), List.of(0, 1, 2), none, none, none, none, false, false);
+            return new PartitionImage(
+                    leader, epoch, 0, List.of(0, 1, 2), List.of(0, 1, 2), none, none, none, none, false, false);
         }
     }
 
@@ -223,9 +229,11 @@ class ValueOrderSimulationTest {
             history.olderCounts.add(history.acknowledged.size());
             TopicPartition to = new TopicPartition(routes().topicOf(NAME), history.random.nextInt(NODES));
             LogRecord record = new LogRecord(null, ByteString.copyFromUtf8(Integer.toString(value)), List.of());
-            if (history.fault != Fault.SKIPS_READ_INDEX && (history.fault != Fault.JOINS_ROUND_UNDER_WAY || lastRound.isDone()))
+            if (history.fault != Fault.SKIPS_READ_INDEX
+                    && (history.fault != Fault.JOINS_ROUND_UNDER_WAY || lastRound.isDone()))
                 lastRound = index.await(List.of(NAME));
-            lastRound.thenRun(() -> history.append(history.log(to), order.follow(record, NAME, "device", to, List.of()), value));
+            lastRound.thenRun(
+                    () -> history.append(history.log(to), order.follow(record, NAME, "device", to, List.of()), value));
         }
 
         void read(Log log) {
@@ -239,7 +247,8 @@ class ValueOrderSimulationTest {
             dispatcher.changeLeader(log.id, head, log.epochs());
             dispatcher.append(log.id, log.records.subList(head, end), end);
             for (Match match = dispatcher.poll(inbox); match != null; match = dispatcher.poll(inbox))
-                received.add(Integer.valueOf(match.record().record().valueOrEmpty().toStringUtf8()));
+                received.add(
+                        Integer.valueOf(match.record().record().valueOrEmpty().toStringUtf8()));
         }
 
         void readRoutes() {
@@ -249,8 +258,15 @@ class ValueOrderSimulationTest {
 
         @Override
         public TopicImage topic(String name) {
-            List<Log> own = history.logs.stream().filter(log -> log.name.topic().equals(name)).toList();
-            return new TopicImage(name, own.get(0).id.topic(), false, Map.of(), own.stream().map(Log::image).toList());
+            List<Log> own = history.logs.stream()
+                    .filter(log -> log.name.topic().equals(name))
+                    .toList();
+            return new TopicImage(
+                    name,
+                    own.get(0).id.topic(),
+                    false,
+                    Map.of(),
+                    own.stream().map(Log::image).toList());
         }
 
         @Override
@@ -271,7 +287,9 @@ class ValueOrderSimulationTest {
         @Override
         public @Nullable EpochOffset localEnd(TopicPartition partition) {
             Log log = history.log(partition);
-            return log.leader == id && log.highWatermark == log.records.size() ? new EpochOffset(log.highWatermark, log.epoch) : null;
+            return log.leader == id && log.highWatermark == log.records.size()
+                    ? new EpochOffset(log.highWatermark, log.epoch)
+                    : null;
         }
 
         @Override
@@ -283,26 +301,34 @@ class ValueOrderSimulationTest {
                 LeaderEpochs epochs = history.fault == Fault.TRUSTS_HIGH_WATERMARK_OF_NEW_LEADER
                         ? new LeaderEpochs(log.epoch, ImmutableSortedMap.of())
                         : log.epochs();
-                if (log.leader != silent) ends.put(partition, new Bounds(0, log.highWatermark, log.highWatermark, false, epochs));
+                if (log.leader != silent)
+                    ends.put(partition, new Bounds(0, log.highWatermark, log.highWatermark, false, epochs));
             }
             return history.later().thenApply(arrived -> ends);
         }
 
         @Override
         public CompletionStage<Void> retry(Supplier<CompletionStage<Boolean>> attempt) {
-            return attempt.get().thenCompose(isDone ->
-                    isDone || history.fault == Fault.IGNORES_SILENT_LEADER ? completedFuture(null) : retry(attempt));
+            return attempt.get()
+                    .thenCompose(isDone -> isDone || history.fault == Fault.IGNORES_SILENT_LEADER
+                            ? completedFuture(null)
+                            : retry(attempt));
         }
 
         @Override
         public List<Predecessor> predecessors(LogRecord record) {
-            return record.headers().isEmpty() ? List.of() : PublisherOrder.parse(record.headers().get(0).valueOrEmpty().toStringUtf8());
+            return record.headers().isEmpty()
+                    ? List.of()
+                    : PublisherOrder.parse(
+                            record.headers().get(0).valueOrEmpty().toStringUtf8());
         }
 
         @Override
         public boolean willBeRead(TopicIdPartition partition) {
             String topic = partition.topic().equals(topic("mqtt").id()) ? "mqtt" : "plant";
-            return history.fault == Fault.DELIVERS_WITH_OLD_ROUTES ? topics.names().contains(topic) : topics.mayInclude(topic);
+            return history.fault == Fault.DELIVERS_WITH_OLD_ROUTES
+                    ? topics.names().contains(topic)
+                    : topics.mayInclude(topic);
         }
     }
 }
