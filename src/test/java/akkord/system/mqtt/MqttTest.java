@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import akkord.protocol.codec.PartitionHash;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.ListMqttClientsRequest;
 import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
@@ -318,6 +319,34 @@ class MqttTest {
                         tuple("c2", false),
                         tuple("c3", false),
                         tuple("d1", false));
+    }
+
+    @Test
+    void aSubscriptionThatDirectlyFollowsATopicsFirstRetainedMessageGetsIt() {
+        MqttSocket socket = connect(client(""));
+        for (int round = 0; round < 50; round++) {
+            String topic = "fresh/" + round;
+            socket.publish(topic, "kept", 0, true).subscribe(topic, 0).publish(topic, "", 1, true);
+
+            assertThat(socket.payloads(1)).containsExactly("kept");
+            socket.take(1);
+        }
+    }
+
+    @Test
+    void theRecordsOfAnEarlierConnectionAreDeletedWhileTheNextOneIsOpen() {
+        connect(client("tidy").persistent()).disconnect();
+        connect(client("tidy").persistent());
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", node.kafkaServer()), new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(new TopicPartition("__mqtt_state", Shards.of("tidy"))));
+            consumer.seekToBeginning(consumer.assignment());
+            Eventually.holds("the first checkpoint is deleted", WITHIN, () -> {
+                for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200)))
+                    if (record.value() == null && record.key().startsWith("session\0tidy\0")) return true;
+                return false;
+            });
+        }
     }
 
     @Test

@@ -188,13 +188,16 @@ public final class DoorConnection {
 
     /** Runs tasks on the connection's event loop, and drops them once the node has stopped it. */
     public Executor executor() {
-        return task -> {
-            try {
-                channel.eventLoop().execute(task);
-            } catch (RejectedExecutionException stopped) {
-                LOG.debug("a task of the connection of {} came after the stop", remote);
-            }
-        };
+        return this::execute;
+    }
+
+    /** See {@link #executor}. Any thread. */
+    public void execute(Runnable task) {
+        try {
+            channel.eventLoop().execute(task);
+        } catch (RejectedExecutionException stopped) {
+            LOG.debug("a task of the connection of {} came after the stop", remote);
+        }
     }
 
     /** The client's address. Behind a proxy it differs from the channel's. */

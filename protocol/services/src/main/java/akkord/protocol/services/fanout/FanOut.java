@@ -24,6 +24,7 @@ import akkord.protocol.services.fanout.core.PartitionLanes;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
 import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,18 +150,18 @@ public final class FanOut implements AutoCloseable {
     /** Completes once the heads have passed all records that were committed before this call. */
     public CompletionStage<Void> sync() {
         List<Feed> asked = allFeeds;
-        return CompletableFuture.allOf(asked.stream()
-                        .map(feed -> feed.follower().sync().toCompletableFuture())
-                        .toArray(CompletableFuture[]::new))
-                .thenCompose(synced -> {
-                    List<Feed> blocked =
-                            maySplit() ? asked.stream().filter(Feed::needsLanes).toList() : List.of();
-                    if (blocked.isEmpty()) return CompletableFuture.<Void>completedFuture(null);
-                    return CompletableFuture.runAsync(
-                                    () -> blocked.forEach(feed -> split(feed.topic)),
-                                    context.system().executionContext())
-                            .thenCompose(done -> sync());
-                });
+        CompletableFuture<?>[] syncs = new CompletableFuture<?>[asked.size()];
+        for (int at = 0; at < syncs.length; at++)
+            syncs[at] = asked.get(at).follower().sync().toCompletableFuture();
+        return CompletableFuture.allOf(syncs).thenCompose(synced -> {
+            List<Feed> blocked = new ArrayList<>(0);
+            if (maySplit()) for (Feed feed : asked) if (feed.needsLanes()) blocked.add(feed);
+            if (blocked.isEmpty()) return CompletableFuture.<Void>completedFuture(null);
+            return CompletableFuture.runAsync(
+                            () -> blocked.forEach(feed -> split(feed.topic)),
+                            context.system().executionContext())
+                    .thenCompose(done -> sync());
+        });
     }
 
     /** The offsets up to which this node has read. */

@@ -98,7 +98,7 @@ public final class Broker {
     private final ActorRef<ShardUpkeep.Command> shardUpkeep;
     private final Executor serial;
     private final ActorRef<SessionUpkeep.Command> upkeep;
-    private final GatheredReviews takeovers;
+    private final TakeoverCleanup takeovers;
     private final SharedSubscriptions shares;
     private final MqttMetrics metrics = new MqttMetrics();
     private final SystemTopics systemTopics;
@@ -211,7 +211,7 @@ public final class Broker {
                         new SessionUpkeep.Context(this::reaper, state, watches, log, settings.sweepInterval())),
                 "mqtt-sessions",
                 Props.empty());
-        takeovers = new GatheredReviews(upkeep, system.executionContext());
+        takeovers = new TakeoverCleanup(watches, state, this::reaper, upkeep, system.executionContext());
         ShardMove move = new ShardMove(metadata, topics, state, fanOut, settings.batchBytesMax(), disk);
         RetainedSaves saves = new RetainedSaves(topics, state, writers, settings.batchBytesMax(), disk);
         shardUpkeep = system.systemActorOf(

@@ -80,14 +80,8 @@ public final class NameRights {
         if (filters.deniesAll(filter)) return denied(READ, filter);
         boolean hasRule = filters.allowsAll(filter);
         List<String> topics = state.routes().topicsOf(filter);
-        return refusal(
-                READ,
-                filter,
-                hasRule,
-                topics.stream()
-                        .filter(topic -> allows(READ, hasRule, topic))
-                        .findFirst()
-                        .orElse(topics.get(0)));
+        for (String topic : topics) if (allows(READ, hasRule, topic)) return refusal(READ, filter, hasRule, topic);
+        return refusal(READ, filter, hasRule, topics.get(0));
     }
 
     /** @param storedIn null for the topic of the route */

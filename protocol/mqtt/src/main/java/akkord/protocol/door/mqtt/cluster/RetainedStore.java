@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.cluster;
 
+import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
@@ -18,9 +19,12 @@ import akkord.protocol.grpc.v1.MqttShardEntry;
 import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
 import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.common.InFlightBytes;
 import akkord.protocol.services.fanout.FanOut;
 import akkord.protocol.time.SteadyTime;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -111,6 +115,27 @@ public final class RetainedStore {
                     return CompletableFuture.<Void>completedFuture(null);
                 })
                 .thenCompose(rest -> rest);
+    }
+
+    /** Returns the filters for which this node's own shards show, without a query, that a {@link #search} would find nothing. */
+    public List<String> withoutMessages(List<String> filters) {
+        if (!followsLog()) return List.of();
+        Map<TopicIdPartition, EpochOffset> heads = fanOut.heads();
+        Map<Shard, Boolean> isCurrent = new HashMap<>();
+        List<String> without = new ArrayList<>(filters.size());
+        for (String filter : filters) if (!mayMatch(filter, heads, isCurrent)) without.add(filter);
+        return without;
+    }
+
+    /** @param isCurrent remembers for each shard whether it has reached the heads */
+    private boolean mayMatch(String filter, Map<TopicIdPartition, EpochOffset> heads, Map<Shard, Boolean> isCurrent) {
+        for (int number : TopicFilters.isName(filter) ? List.of(Shards.of(filter)) : Shards.SPREAD) {
+            Shard shard = held.get(number);
+            if (shard == null
+                    || !isCurrent.computeIfAbsent(shard, own -> own.hasApplied(heads))
+                    || shard.mayHaveRetained(filter)) return true;
+        }
+        return false;
     }
 
     /** Begins a query whose holders must have read as much of the routed topics as this node. */

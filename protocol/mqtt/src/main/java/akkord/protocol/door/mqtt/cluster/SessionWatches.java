@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions that this node works with. It reads the new records of all shards, applies those of watched client ids, and keeps nothing
@@ -165,9 +166,14 @@ public final class SessionWatches {
         return tails.values().stream().allMatch(tail -> tail.watches.isEmpty());
     }
 
+    /** Returns the client id's watch, without becoming one of its users. */
+    synchronized @Nullable SessionWatch find(String clientId) {
+        return tail(state.shardOf(clientId)).watches.get(clientId);
+    }
+
     /** Returns a watch's equal copy of the owners if there is one, so that the shard's holder keeps no second copy. */
     synchronized Owners shared(Owners owners) {
-        SessionWatch watch = tail(state.shardOf(owners.clientId())).watches.get(owners.clientId());
+        SessionWatch watch = find(owners.clientId());
         return watch == null ? owners : watch.copy.share(owners);
     }
 
@@ -254,10 +260,7 @@ public final class SessionWatches {
 
     private void apply(Tail tail, StateKey key, LogRecord record) {
         SessionWatch watch = tail.watches.get(key.name());
-        Owners after = watch == null
-                ? null
-                : watch.copy.apply(
-                        record.offset(), new StateChange(key, record.detached().value()));
+        Owners after = watch == null ? null : watch.copy.apply(record.offset(), StateChange.of(key, record));
         if (watch != null && after != null) {
             Owners before = watch.owners;
             set(watch, after);

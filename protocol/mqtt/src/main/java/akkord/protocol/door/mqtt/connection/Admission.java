@@ -14,6 +14,7 @@ import akkord.protocol.services.client.CallFailure;
 import io.grpc.Status;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The checks of a CONNECT before it may claim its client id, and so disconnect another client. */
@@ -21,10 +22,13 @@ final class Admission {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /** A random start keeps the tokens of different processes apart. */
+    private static final AtomicLong LAST_TOKEN = new AtomicLong(RANDOM.nextLong());
+
     private Admission() {}
 
     static long newToken() {
-        return RANDOM.nextLong();
+        return LAST_TOKEN.incrementAndGet();
     }
 
     /** The result is interned, so that the connection and its shard share one string. */

@@ -13,6 +13,7 @@ import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.fanout.Subscriber;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.queue.Queues;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +70,8 @@ final class ClientSubscribing implements Subscribing {
 
     @Override
     public void prepare(List<String> filters, Runnable done) {
-        List<String> ofLogs = filters.stream().filter(TopicFilters::isLog).toList();
+        List<String> ofLogs = new ArrayList<>(0);
+        for (String filter : filters) if (TopicFilters.isLog(filter)) ofLogs.add(filter);
         CompletionStage<Void> synced = broker.fanOut().sync();
         synced.runAfterBothAsync(ofLogs.isEmpty() ? synced : logs().prepare(ofLogs), done, loop);
     }
@@ -82,6 +84,11 @@ final class ClientSubscribing implements Subscribing {
     @Override
     public Map<TopicIdPartition, EpochOffset> logPosition(String filter) {
         return logs().position(filter);
+    }
+
+    @Override
+    public List<String> withoutRetained(List<String> filters) {
+        return broker.retained().withoutMessages(filters);
     }
 
     @Override

@@ -61,6 +61,9 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     /** A client that does not read may send so many more packets, whose responses then wait in memory. */
     private static final int PACKETS_WHILE_UNWRITABLE_MAX = 2048;
 
+    /** So many bytes may follow CONNECT without pausing the socket until CONNACK, which takes two system calls. */
+    private static final int EARLY_BYTES_MAX = 256;
+
     private static final Reason STOPPING =
             new Reason(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping; connect again");
 
@@ -80,7 +83,10 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
     private @Nullable ConnectionMemory memory;
     private @Nullable SessionWatch watch;
     private @Nullable ClientAccess access;
+
+    /** Null until CONNACK. */
     private @Nullable Future<?> timer;
+
     private long lastHeardMillis;
     private long reservedWillBytes;
     private int packetsWhileUnwritable;
@@ -128,12 +134,23 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
 
     @Override
     public void execute(Runnable task) {
-        connection.executor().execute(() -> run(task));
+        connection.execute(() -> run(task));
     }
 
     @Override
     public void wake() {
-        execute(output::deliverAndFlush);
+        connection.execute(this::deliver);
+    }
+
+    /** Writes the messages without a further task. All subscribers of a message then use one buffer in turn. */
+    private void deliver() {
+        try {
+            advance();
+            readPackets();
+        } catch (RuntimeException bug) {
+            abort(bug);
+        }
+        output.flush();
     }
 
     /** Rounds the time down to a tenth of the delay, so that the checkpoints of many sessions share their batches. */
@@ -235,12 +252,17 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
             task.run();
             if (!isReading) readPackets();
         } catch (RuntimeException bug) {
-            LOG.error("closing the connection of {} after an internal error", who(), bug);
-            isRefused = true;
-            input.clear();
-            if (session != null) session.abort();
-            connection.channel().close();
+            abort(bug);
         }
+        output.flushSoon();
+    }
+
+    private void abort(RuntimeException bug) {
+        LOG.error("closing the connection of {} after an internal error", who(), bug);
+        isRefused = true;
+        input.clear();
+        if (session != null) session.abort();
+        connection.channel().close();
     }
 
     private void readPackets() {
@@ -259,7 +281,8 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         input.keepRest();
         long frameBytes = isStarved && input.bytes().isReadable() ? reader.incompleteBytes() : 0;
         connection.expectFrame(frameBytes);
-        connection.setPaused(this, !isStarved && !isOver);
+        boolean isEarly = timer == null && input.bytes().readableBytes() <= EARLY_BYTES_MAX;
+        connection.setPaused(this, !isStarved && !isOver && !isEarly);
         if (!connection.channel().isOpen() && isStarved && !isOver) end(null);
         // A large incomplete packet is counted as a frame.
         countMemory(frameBytes > FIXED_BYTES ? 0 : input.bytes().readableBytes());
@@ -356,7 +379,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         connection.loggedIn();
         CompletableFuture<Void> ready = broker.ready().toCompletableFuture();
         if (ready.isDone() && !ready.isCompletedExceptionally()) awaitSession(connect, login);
-        else whenDone(ready, () -> awaitSession(connect, login));
+        else whenDone(ready, () -> awaitSession(connect, login), () -> {});
     }
 
     private void awaitSession(Connect connect, Login login) {
@@ -364,15 +387,15 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         watch = own;
         // The sync gives the connection all routes and rules that were set before its CONNECT.
         whenDone(
-                        own.loaded().thenCombine(broker.state().sync(), (loaded, synced) -> own),
-                        () -> open(connect, login, own))
-                .thenRun(() -> execute(() -> {
+                own.loaded().thenCombine(broker.state().sync(), (loaded, synced) -> own),
+                () -> open(connect, login, own),
+                () -> {
                     if (session == null) broker.release(token, own);
-                }));
+                });
     }
 
-    /** Runs the next step of CONNECT on the event loop, or refuses the connection. */
-    private CompletionStage<?> whenDone(CompletionStage<?> step, Runnable next) {
+    /** Runs the next step of CONNECT on the event loop, or refuses the connection. Then runs {@code always}. */
+    private void whenDone(CompletionStage<?> step, Runnable next, Runnable always) {
         CompletableFuture<?> own = step.toCompletableFuture().copy();
         Future<?> timeout = own.isDone()
                 ? null
@@ -383,11 +406,11 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
                                 () -> own.completeExceptionally(new TimeoutException()),
                                 broker.settings().stateTimeout().toMillis(),
                                 MILLISECONDS);
-        return own.handle((done, failure) -> {
+        own.whenComplete((done, failure) -> connection.execute(() -> {
             if (timeout != null) timeout.cancel(false);
-            execute(failure == null ? next : () -> end(Admission.unavailable(failure)));
-            return step;
-        });
+            run(failure == null ? next : () -> end(Admission.unavailable(failure)));
+            always.run();
+        }));
     }
 
     private void open(Connect connect, Login login, SessionWatch own) {

@@ -61,18 +61,6 @@ final class Output implements Runnable {
         turn = Turn.NONE;
     }
 
-    /** Has the session send its messages, and writes them without a further task. All subscribers of a message then use one buffer in turn. */
-    void deliverAndFlush() {
-        boolean wasFlushDue = isFlushDue;
-        isFlushDue = true;
-        try {
-            deliver.run();
-        } finally {
-            isFlushDue = wasFlushDue;
-            flush();
-        }
-    }
-
     void use(PacketWriter clients) {
         writer = clients;
     }
@@ -86,11 +74,14 @@ final class Output implements Runnable {
         writer.write(packet, System.currentTimeMillis(), out);
         int bytes = out.writerIndex() - before;
         if (out.readableBytes() >= GATHERED_BYTES_MAX) flush();
-        else if (!isFlushDue) {
-            isFlushDue = true;
-            channel.eventLoop().execute(this);
-        }
         return bytes;
+    }
+
+    /** Call after each task that may have sent packets. The tasks that it has queued run first, so their packets share the write. */
+    void flushSoon() {
+        if (gathered == null || isFlushDue) return;
+        isFlushDue = true;
+        connection.execute(this);
     }
 
     @Override

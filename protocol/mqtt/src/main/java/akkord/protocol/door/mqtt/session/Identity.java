@@ -7,7 +7,7 @@ import akkord.protocol.grpc.v1.StoredUserGroups;
  * Who has connected, and where.
  *
  * @param clientId the client's own, or one that the server has assigned
- * @param token a random number that no other connection has
+ * @param token a number that no other connection has
  * @param groups those of the login, for its will
  */
 public record Identity(

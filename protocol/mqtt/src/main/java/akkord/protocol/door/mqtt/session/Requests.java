@@ -8,6 +8,7 @@ import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.packet.Version;
 import akkord.protocol.grpc.v1.MqttSession;
+import com.google.common.collect.Lists;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -137,16 +138,11 @@ final class Requests {
         if (isWriting()) return false;
         if (request instanceof ClientPacket.Subscribe subscribe && !isFinishing) {
             isSubscribing = true;
-            parts.subscribing()
-                    .prepare(
-                            subscribe.filters().stream()
-                                    .map(ClientPacket.Filter::text)
-                                    .toList(),
-                            () -> {
-                                if (!isSubscribing) return;
-                                subscriptions.subscribe(subscribe, this::onSubscribed);
-                                parts.advance().run();
-                            });
+            parts.subscribing().prepare(Lists.transform(subscribe.filters(), ClientPacket.Filter::text), () -> {
+                if (!isSubscribing) return;
+                subscriptions.subscribe(subscribe, this::onSubscribed);
+                parts.advance().run();
+            });
             return false;
         }
         waiting.remove();

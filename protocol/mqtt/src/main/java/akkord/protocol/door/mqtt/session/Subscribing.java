@@ -45,6 +45,9 @@ public interface Subscribing {
     /** The offsets below which the messages of a subscription to a plain topic are acknowledged. */
     Map<TopicIdPartition, EpochOffset> logPosition(String filter);
 
+    /** Returns those filters for which it is known at once that {@link #searchRetained} would find nothing and hold nothing back. */
+    List<String> withoutRetained(List<String> filters);
+
     /** Waits until searches find all retained messages that are committed now. */
     void syncRetained(Runnable done);
 

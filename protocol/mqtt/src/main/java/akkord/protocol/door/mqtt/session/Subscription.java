@@ -53,10 +53,17 @@ final class Subscription {
         noLocal = stored.getNoLocal();
         retainAsPublished = stored.getRetainAsPublished();
         identifiers = stored.getIdentifier() == 0 ? List.of() : List.of(stored.getIdentifier());
-        start = Map.copyOf(Offsets.of(stored.getStartList()));
+        start = stored.getStartCount() == 0 ? Map.of() : Map.copyOf(Offsets.of(stored.getStartList()));
         heldBack = stored.getHeldBackCount() == 0 ? Map.of() : Offsets.of(stored.getHeldBackList());
         retainedAfter = stored.hasRetainedAfter() ? stored.getRetainedAfter() : null;
         retainedEnd = stored.hasRetainedEnd() ? stored.getRetainedEnd() : UNKNOWN_END;
+    }
+
+    boolean hasOptionsOf(Subscription other) {
+        return qos == other.qos
+                && noLocal == other.noLocal
+                && retainAsPublished == other.retainAsPublished
+                && identifiers.equals(other.identifiers);
     }
 
     boolean isShared() {

@@ -81,9 +81,8 @@ final class SubscriptionCheckpoints {
 
     /** The subscriptions of a checkpoint. Those that were stored with one start share it. */
     static List<Subscription> restore(MqttSession stored) {
-        List<Map<TopicIdPartition, EpochOffset>> starts = stored.getStartsList().stream()
-                .map(start -> Map.copyOf(Offsets.of(start.getOffsetsList())))
-                .toList();
+        List<Map<TopicIdPartition, EpochOffset>> starts = new ArrayList<>(stored.getStartsCount());
+        for (MqttStart start : stored.getStartsList()) starts.add(Map.copyOf(Offsets.of(start.getOffsetsList())));
         List<Subscription> all = new ArrayList<>();
         for (MqttStoredSubscription each : stored.getSubscriptionsList()) {
             Subscription subscription = new Subscription(each);

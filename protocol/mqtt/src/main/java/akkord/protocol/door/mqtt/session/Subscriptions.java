@@ -112,9 +112,9 @@ final class Subscriptions {
             // A member that may not receive the messages would keep them from the other members.
             if (!subscription.isShared() || source.refusal(subscription.filter) == null) put(subscription);
         }
-        List<String> plain = byFilter.keySet().stream()
-                .filter(filter -> !TopicFilters.isShared(filter) && !TopicFilters.isLog(filter))
-                .toList();
+        List<String> plain = new ArrayList<>(byFilter.size());
+        for (String filter : byFilter.keySet())
+            if (!TopicFilters.isShared(filter) && !TopicFilters.isLog(filter)) plain.add(filter);
         if (plain.isEmpty()) return;
         source.resume(Offsets.of(stored.getPositionList()), plain);
         offlineUntil = source.heads();
@@ -177,12 +177,14 @@ final class Subscriptions {
         List<Subscription> repeated = new ArrayList<>();
         List<ReasonCode> codes = new ArrayList<>();
         Reason firstRefusal = null;
+        boolean hasChanged = hasRetainedDue();
         for (Filter filter : packet.filters()) {
             Reason refusal = refusal(filter.text());
             if (refusal == null) {
-                List<Subscription> kind = byFilter.containsKey(filter.text()) ? repeated : added;
+                Subscription replaced = byFilter.get(filter.text());
                 Subscription subscription = add(filter, packet.identifier());
-                kind.add(subscription);
+                (replaced == null ? added : repeated).add(subscription);
+                hasChanged |= replaced == null || !replaced.hasOptionsOf(subscription) || !replaced.heldBack.isEmpty();
                 codes.add(ReasonCode.granted(subscription.qos));
             } else codes.add(refusal.code());
             if (firstRefusal == null) firstRefusal = refusal;
@@ -196,13 +198,33 @@ final class Subscriptions {
         if (firstRefusal != null) parts.link().log(firstRefusal);
         ServerPacket ack =
                 new ServerPacket.SubAck(packet.packetId(), codes, firstRefusal == null ? "" : firstRefusal.text());
-        boolean hasShared = packet.filters().stream().anyMatch(filter -> TopicFilters.isShared(filter.text()));
+        skipEmptySearches(packet.filters());
+        boolean hasShared = hasShared(packet.filters());
+        boolean needsCheckpoint = hasChanged || hasRetainedDue();
         syncRetained(() -> beginSearch(() -> {
             // The node that fills a shared subscription's queue learns of its members from their checkpoints.
             if (hasShared) parts.outbox().sendWhenStored(ack);
-            else acknowledge(ack);
+            else if (needsCheckpoint) acknowledge(ack);
+            // The subscriptions are stored, or an earlier SUBACK waits for their checkpoint and holds back this one.
+            else parts.outbox().send(ack);
             done.run();
         }));
+    }
+
+    private static boolean hasShared(List<Filter> filters) {
+        for (Filter filter : filters) if (TopicFilters.isShared(filter.text())) return true;
+        return false;
+    }
+
+    /** Call once the starts are set: a message that is retained from now on then comes from the log. */
+    private void skipEmptySearches(List<Filter> filters) {
+        List<String> due = new ArrayList<>(filters.size());
+        for (Filter filter : filters) if (retainedDue.containsKey(filter.text())) due.add(filter.text());
+        if (due.isEmpty()) return;
+        for (String filter : source.withoutRetained(due)) {
+            Objects.requireNonNull(byFilter.get(filter)).retainedAfter = null;
+            retainedDue = SmallMaps.without(retainedDue, filter);
+        }
     }
 
     void unsubscribe(ClientPacket.Unsubscribe packet) {
@@ -561,7 +583,7 @@ final class Subscriptions {
     /** The offsets that the position has not reached. */
     private static Map<TopicIdPartition, EpochOffset> beyond(
             Map<TopicIdPartition, EpochOffset> offsets, Map<TopicIdPartition, EpochOffset> position) {
-        if (offsets.isEmpty()) return Map.of();
+        if (offsets.isEmpty() || offsets.equals(position)) return Map.of();
         Map<TopicIdPartition, EpochOffset> left = new HashMap<>(offsets);
         left.keySet().removeIf(lane -> PartitionLanes.hasReached(position, offsets, lane));
         return Map.copyOf(left.size() == offsets.size() ? offsets : left);

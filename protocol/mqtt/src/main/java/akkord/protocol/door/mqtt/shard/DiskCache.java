@@ -64,6 +64,10 @@ final class DiskCache implements AutoCloseable {
         return table;
     }
 
+    boolean usesDisk() {
+        return store != null;
+    }
+
     long heapBytes() {
         return changedBytes.get() + (store == null ? 0 : heapBytesMax / 2);
     }

@@ -117,8 +117,12 @@ public final class HeldShards {
                 .exceptionally(failure -> Optional.empty());
     }
 
+    /** Reads on the caller's thread, unless that would wait for the disk or for a batch of records. */
     CompletionStage<SessionSnapshot> readSession(Shard shard, String clientId) {
-        return CompletableFuture.supplyAsync(() -> shard.session(clientId), context.executor());
+        DiskCache own = cache;
+        boolean mayWait = own == null || own.usesDisk() || shard.isBusy();
+        return CompletableFuture.supplyAsync(
+                () -> shard.session(clientId), mayWait ? context.executor() : Runnable::run);
     }
 
     private CompletionStage<Map<Integer, MqttShardPage>> reachAndAnswer(ReadMqttShardsRequest in) {

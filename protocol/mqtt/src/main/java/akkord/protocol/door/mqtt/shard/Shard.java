@@ -5,7 +5,6 @@ import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.state.Offsets;
-import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.OwnersCodec;
 import akkord.protocol.door.mqtt.state.Pages;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
@@ -14,8 +13,6 @@ import akkord.protocol.door.mqtt.state.SessionRecords;
 import akkord.protocol.door.mqtt.state.SessionTable;
 import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.SortedTable;
-import akkord.protocol.door.mqtt.state.StateChange;
-import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.MqttOffset;
 import akkord.protocol.grpc.v1.MqttRetainedUsage;
 import akkord.protocol.grpc.v1.MqttShardPage;
@@ -62,7 +59,12 @@ public final class Shard {
     private final RetainedTable retained;
     private final CompletableFuture<TopicFollower> stateFollower = new CompletableFuture<>();
     private final CompletableFuture<TopicFollower> savedFollower = new CompletableFuture<>();
-    private @Nullable Subscriber subscriber;
+    private volatile @Nullable Subscriber subscriber;
+
+    /** A retained record may have been polled and not applied. Stays set after a failure. */
+    private volatile boolean isApplyingLogged;
+
+    private volatile boolean isApplyingState;
     private volatile List<String> adopted = List.of();
     private volatile long stateEnd;
     private volatile long savedEnd;
@@ -152,6 +154,23 @@ public final class Shard {
                 .setTopicBytes(messages.bytesOfTopic(of.getTopic()))
                 .setPublisherBytes(messages.bytesOfPublisher(of.getPublisher()))
                 .build());
+    }
+
+    /** Whether all retained records below the heads are applied. Waits neither for the shard's lock nor for the disk. */
+    public boolean hasApplied(Map<TopicIdPartition, EpochOffset> heads) {
+        Subscriber own = subscriber;
+        // The flags are read last, so they cover every record that the position has passed.
+        return own != null && own.unreached(heads).isEmpty() && !isApplyingLogged && !isClosed;
+    }
+
+    /** See {@link RetainedMessages#mayMatch}. Does not wait either. */
+    public boolean mayHaveRetained(String filter) {
+        return messages.mayMatch(filter);
+    }
+
+    /** Whether a query would have to wait for a batch of records. */
+    boolean isBusy() {
+        return isApplyingState || isApplyingLogged;
     }
 
     SessionSnapshot session(String clientId) {
@@ -294,18 +313,12 @@ public final class Shard {
     }
 
     private void applyState(List<LogRecord> records, long nextOffset) {
-        for (LogRecord record : records) {
-            sessions.reached(record.offset());
-            StateKey key = StateKey.parse(record.keyText()).orElse(null);
-            if (key == null || !key.isOfSession()) continue;
-            Owners owners = sessions.apply(
-                    record.offset(),
-                    new StateChange(key, record.detached().value()),
-                    context.shared(),
-                    context.isOpenHere());
+        isApplyingState = true;
+        sessions.apply(records, context.shared(), context.isOpenHere(), owners -> {
             if (isLoaded) context.onChange().accept(number, owners);
-        }
+        });
         stateEnd = nextOffset;
+        isApplyingState = false;
     }
 
     private void applySaved(List<LogRecord> records, long nextOffset) {
@@ -319,12 +332,15 @@ public final class Shard {
 
     private void applyLogged() {
         change(() -> {
-            for (int count = 0; count < RECORDS_PER_LOCK; count++) {
+            isApplyingLogged = true;
+            int count = 0;
+            for (; count < RECORDS_PER_LOCK; count++) {
                 Match match = subscriber == null ? null : subscriber.poll();
-                if (match == null) return;
+                if (match == null) break;
                 retained.readLogged(match.record().partition(), match.record().record(), System.currentTimeMillis());
             }
-            applyLoggedSoon();
+            isApplyingLogged = false;
+            if (count == RECORDS_PER_LOCK) applyLoggedSoon();
         });
     }
 

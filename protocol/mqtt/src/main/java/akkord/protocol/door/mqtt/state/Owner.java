@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored records of one connection that has claimed a client id.
  *
- * @param token random, and part of the records' keys, so that a late write cannot replace another connection's records
+ * @param token unique, and part of the records' keys, so that a late write cannot replace another connection's records
  * @param presence {@link #NO_PRESENCE} if it was deleted or has not been read yet
  */
 public record Owner(

@@ -13,17 +13,21 @@ public record Owners(String clientId, List<Owner> all) {
     /** An estimate of the objects of one owner. */
     private static final int OWNER_BYTES = 500;
 
+    // These loops run many times for each record, and use indexes because an iterator would be allocated each time.
+
     public @Nullable Owner of(long token) {
-        for (Owner owner : all) if (owner.token() == token) return owner;
+        for (int at = 0; at < all.size(); at++) if (all.get(at).token() == token) return all.get(at);
         return null;
     }
 
     /** The newest connection that has taken over the session. Its checkpoint is the session's state. */
     public @Nullable Owner current() {
         Owner current = null;
-        for (Owner owner : all)
+        for (int at = 0; at < all.size(); at++) {
+            Owner owner = all.get(at);
             if (owner.isEstablished() && (current == null || owner.generation() > current.generation()))
                 current = owner;
+        }
         return current;
     }
 
@@ -49,11 +53,13 @@ public record Owners(String clientId, List<Owner> all) {
     /** An estimate of the heap, which also counts against the limit of the sessions. */
     public long weight() {
         long bytes = 0;
-        for (Owner owner : all)
+        for (int at = 0; at < all.size(); at++) {
+            Owner owner = all.get(at);
             bytes += (long) OWNER_BYTES
                     + clientId.length()
                     + owner.presence().getSerializedSize()
                     + (owner.checkpoint() == null ? 0 : owner.checkpoint().size());
+        }
         return bytes;
     }
 

@@ -18,11 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The retained messages of one shard. Topics are sorted level by level, so a search skips the subtrees that cannot match, as in a trie,
- * and a subscriber can continue after the last topic that it got. Not thread-safe, except for {@link #bytes}.
+ * and a subscriber can continue after the last topic that it got. Not thread-safe, except for {@link #bytes} and {@link #mayMatch}.
  */
 public final class RetainedMessages {
 
@@ -41,6 +42,8 @@ public final class RetainedMessages {
     private static final int PUBLISHERS_MAX = 512;
 
     private static final int TIME_DIGITS = 16;
+
+    private static final int HASH_BITS = 17;
 
     private static final SortedTable.Codec<RetainedMessage> CODEC = new SortedTable.Codec<>() {
         @Override
@@ -88,6 +91,9 @@ public final class RetainedMessages {
     private final AtomicLong bytes = new AtomicLong();
     private long count;
 
+    /** A bit for the hash of each topic that has had a message since the table was last empty. Null while it is empty. */
+    private volatile @Nullable AtomicLongArray hashes;
+
     public RetainedMessages(SortedTable.Factory tables) {
         byKey = tables.create(CODEC);
         byExpiry = tables.create(SortedTable.KEYS_ONLY);
@@ -129,6 +135,7 @@ public final class RetainedMessages {
             return;
         }
         account(get(topic), -1);
+        addHash(topic);
         byKey.put(key(topic), next);
         account(next, 1);
     }
@@ -136,6 +143,27 @@ public final class RetainedMessages {
     void remove(String topic) {
         account(get(topic), -1);
         byKey.remove(key(topic));
+        if (count == 0) hashes = null;
+    }
+
+    /** False only if no message matches the filter. Does not read the table. */
+    public boolean mayMatch(String filter) {
+        AtomicLongArray known = hashes;
+        if (known == null) return false;
+        int hash = hash(filter);
+        return !TopicFilters.isName(filter) || (known.get(hash / Long.SIZE) & (1L << hash)) != 0;
+    }
+
+    private void addHash(String topic) {
+        AtomicLongArray known = hashes;
+        if (known == null) known = new AtomicLongArray((1 << HASH_BITS) / Long.SIZE);
+        int hash = hash(topic);
+        known.set(hash / Long.SIZE, known.get(hash / Long.SIZE) | (1L << hash));
+        hashes = known;
+    }
+
+    private static int hash(String topic) {
+        return (topic.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - HASH_BITS);
     }
 
     public @Nullable RetainedMessage get(String topic) {

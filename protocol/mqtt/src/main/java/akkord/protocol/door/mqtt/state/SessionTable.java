@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.ClientPacket;
 import akkord.protocol.grpc.v1.MqttListedSession;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -78,16 +80,42 @@ public final class SessionTable {
 
     /** Applies a presence or a checkpoint, and returns the client id's owners after it. */
     public Owners apply(long offset, StateChange change) {
-        return apply(offset, change, UnaryOperator.identity(), token -> false);
+        Owners before = get(change.key().name());
+        return store(before, applyAndCount(before, offset, change), token -> false);
     }
 
     /**
+     * Applies the partition's next records, of any kind. Those of one client id that follow each other are stored and reported together.
+     *
      * @param shared may replace the owners by an equal object that is in the heap already
      * @param isOpenHere by token; such a connection needs no index entry, because this node reviews its client id when it ends
      */
-    public Owners apply(long offset, StateChange change, UnaryOperator<Owners> shared, LongPredicate isOpenHere) {
-        Owners before = get(change.key().name());
-        Owners after = shared.apply(records.apply(before, offset, change));
+    public void apply(
+            List<LogRecord> next, UnaryOperator<Owners> shared, LongPredicate isOpenHere, Consumer<Owners> onChange) {
+        Owners before = null;
+        Owners after = null;
+        for (LogRecord record : next) {
+            reached(record.offset());
+            StateKey key = StateKey.parse(record.keyText()).orElse(null);
+            if (key == null || !key.isOfSession()) continue;
+            if (after == null || !after.clientId().equals(key.name())) {
+                if (before != null && after != null) onChange.accept(store(before, shared.apply(after), isOpenHere));
+                before = get(key.name());
+                after = before;
+            }
+            after = applyAndCount(after, record.offset(), StateChange.of(key, record));
+        }
+        if (before != null && after != null) onChange.accept(store(before, shared.apply(after), isOpenHere));
+    }
+
+    private Owners applyAndCount(Owners before, long offset, StateChange change) {
+        Owners after = records.apply(before, offset, change);
+        count(after, 1);
+        count(before, -1);
+        return after;
+    }
+
+    private Owners store(Owners before, Owners after, LongPredicate isOpenHere) {
         if (after.all().isEmpty()) byClientId.remove(after.clientId());
         else byClientId.put(after.clientId(), after);
         String oldKey = indexKey(before);
@@ -96,8 +124,6 @@ public final class SessionTable {
         String newKey = isOpen ? null : indexKey(after);
         if (oldKey != null && !oldKey.equals(newKey)) index.remove(oldKey);
         if (newKey != null) index.put(newKey, true);
-        count(after, 1);
-        count(before, -1);
         return after;
     }
 
@@ -178,10 +204,11 @@ public final class SessionTable {
     }
 
     private void count(Owners owners, int sign) {
-        bytes.addAndGet(sign * owners.weight());
+        long weight = sign * owners.weight();
+        bytes.addAndGet(weight);
         Owner current = owners.current();
         if (current == null) return;
-        if (current.isPersistent()) persistentBytes.addAndGet(sign * owners.weight());
+        if (current.isPersistent()) persistentBytes.addAndGet(weight);
         if (current.isPersistent() || current.isOnline()) sessions += sign;
         if (current.isOnline()) connected += sign;
         Checkpoint checkpoint = current.checkpoint();

@@ -397,6 +397,19 @@ final class Connection implements ClientLink, StateLog, Publishing {
         }
 
         @Override
+        public List<String> withoutRetained(List<String> filters) {
+            // The node of every other connection does not hold the shard.
+            if (logs.isLevelFour || token % 2 == 0) return List.of();
+            RetainedMessages held = retained(node);
+            if (!node.unreached(heads()).isEmpty()) return List.of();
+            return filters.stream()
+                    .filter(filter -> held.search(new RetainedMessages.Matcher(List.of(filter)), "")
+                                    .getEntriesCount()
+                            == 0)
+                    .toList();
+        }
+
+        @Override
         public void syncRetained(Runnable done) {
             run(() -> {
                 if (logs.isLevelFour) node.readRetained();

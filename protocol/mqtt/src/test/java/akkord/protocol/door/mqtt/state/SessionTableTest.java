@@ -2,11 +2,13 @@ package akkord.protocol.door.mqtt.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.grpc.v1.MqttSession;
 import akkord.protocol.services.client.EpochOffset;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +113,32 @@ class SessionTableTest {
                     assertThat(copy.apply(offset, log.get(offset)))
                             .isEqualTo(offset < taken ? null : snapshots.get(offset + 1));
             }
+    }
+
+    @Test
+    void aBatchReportsEachRunOfOneClientIdsRecordsOnce() {
+        MqttPresence claim = MqttPresence.getDefaultInstance();
+        List<StateChange> log = List.of(
+                StateKey.presence("lamp", 1).set(claim),
+                StateKey.presence("lamp", 2).set(claim),
+                StateKey.presence("door", 3).set(claim),
+                StateKey.presence("lamp", 1).delete());
+        List<LogRecord> batch = new ArrayList<>();
+        List<Owners> oneByOne = new ArrayList<>();
+        for (StateChange change : log) {
+            LogRecord record =
+                    new LogRecord(ByteString.copyFromUtf8(change.key().text()), change.value(), List.of());
+            batch.add(record);
+            oneByOne.add(table.apply(record.offset(), change));
+        }
+        SessionTable batched = new SessionTable(Shards.COMMON);
+        List<Owners> reported = new ArrayList<>();
+
+        batched.apply(batch, owners -> owners, token -> false, reported::add);
+
+        assertThat(reported).isEqualTo(oneByOne.subList(1, 4));
+        assertThat(batched.from("")).containsExactlyElementsOf(table.from(""));
+        assertThat(batched.totals().build()).isEqualTo(table.totals().build());
     }
 
     private void applyOnline(long offset, String clientId, long generation) throws Exception {

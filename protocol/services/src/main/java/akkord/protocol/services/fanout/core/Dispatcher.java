@@ -10,6 +10,7 @@ import akkord.protocol.services.fanout.core.Inbox.Registration;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import com.google.common.collect.Maps;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -109,6 +110,9 @@ public final class Dispatcher {
     private List<Runnable> ready = new ArrayList<>();
     private @Nullable NameIndex index;
     private long fallbacks;
+
+    /** The last result of {@link #sharedHeads}. */
+    private Map<TopicIdPartition, EpochOffset> lastHeads = Map.of();
 
     /** A head or an offset has moved, so a record that waits for a predecessor may be due. */
     private boolean hasMoved;
@@ -348,6 +352,7 @@ public final class Dispatcher {
 
     /** For each partition, the offset below which the inbox has polled all its records. */
     public Map<TopicIdPartition, EpochOffset> position(Inbox inbox) {
+        if (splitTopics.isEmpty() && inbox.offsets == null && inbox.isEmpty()) return sharedHeads();
         Map<TopicIdPartition, EpochOffset> position = headsOfLanes();
         if (inbox.offsets != null)
             for (TopicIdPartition id : inbox.offsets.keySet())
@@ -366,6 +371,7 @@ public final class Dispatcher {
     /** Returns the part of the goal below which the inbox has yet to poll records. Lost records do not count. */
     public Map<TopicIdPartition, EpochOffset> unreached(Inbox inbox, Map<TopicIdPartition, EpochOffset> goal) {
         Map<TopicIdPartition, EpochOffset> position = position(inbox);
+        if (inbox.offsets == null && position.equals(goal)) return Map.of();
         Map<TopicIdPartition, EpochOffset> left = new HashMap<>(goal);
         left.keySet()
                 .removeIf(lane ->
@@ -392,6 +398,7 @@ public final class Dispatcher {
     }
 
     public Map<TopicIdPartition, EpochOffset> heads() {
+        if (splitTopics.isEmpty() && outages.isEmpty()) return sharedHeads();
         Map<TopicIdPartition, EpochOffset> heads = headsOfLanes();
         if (!outages.isEmpty()) heads.putAll(unknownHeads());
         return PartitionLanes.shortened(heads);
@@ -400,6 +407,17 @@ public final class Dispatcher {
     private Map<TopicIdPartition, EpochOffset> unknownHeads() {
         return Maps.transformValues(
                 Maps.filterKeys(outages, id -> !partitions.containsKey(id)), outage -> EpochOffset.endOf(outage.epoch));
+    }
+
+    /** Returns the same unmodifiable map until a head moves. */
+    private Map<TopicIdPartition, EpochOffset> sharedHeads() {
+        boolean isCurrent = lastHeads.size() == partitions.size();
+        for (Partition partition : partitions.values()) {
+            EpochOffset last = lastHeads.get(partition.id);
+            isCurrent &= last != null && last.offset() == partition.head && last.epoch() == partition.epochs.current();
+        }
+        if (!isCurrent) lastHeads = Collections.unmodifiableMap(headsOfLanes());
+        return lastHeads;
     }
 
     private Map<TopicIdPartition, EpochOffset> headsOfLanes() {
