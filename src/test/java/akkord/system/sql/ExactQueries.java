@@ -31,6 +31,22 @@ final class ExactQueries {
             SELECT j || '{"a":0}' || j, j || n::text, concat(j, '!'), j->0, j#>'{0}', j['b'], j[-1], jsonb_build_array(j, to_jsonb(j)) FROM t ORDER BY n
             SELECT e FROM t, jsonb_array_elements('[10,{"b":1,"a":2},9]') e WHERE e > j ORDER BY e
             SELECT (SELECT j FROM t WHERE n = 5) < '10', (ARRAY(SELECT j FROM t ORDER BY 1))[1], ARRAY['1'::jsonb] = '{1.0}'::jsonb[]
+            SELECT array_agg(DISTINCT j ORDER BY j)::text, to_json(array_agg(DISTINCT j ORDER BY j DESC)), count(DISTINCT j ORDER BY j) FROM t
+            SELECT mode() WITHIN GROUP (ORDER BY j), mode() WITHIN GROUP (ORDER BY j) FILTER (WHERE n > 2), mode() WITHIN GROUP (ORDER BY j DESC) FILTER (WHERE n > 2) FROM t
+            SELECT percentile_disc(0.1) WITHIN GROUP (ORDER BY j) = '9.0', (percentile_disc(ARRAY[0.1, 0.9]) WITHIN GROUP (ORDER BY j DESC))::text FROM t
+            SELECT ARRAY[j]::text, count(*) FROM t GROUP BY ARRAY[j] ORDER BY ARRAY[j]
+            SELECT r::text AS x, count(*) FROM (SELECT ROW(n > 0, 'a''\\, ('::text, 1.50, ARRAY[j]) AS r FROM t) s GROUP BY r ORDER BY r
+            SELECT j, count(*) FROM t GROUP BY (j, n > 0) ORDER BY 1
+            SELECT a::text AS x FROM (SELECT ARRAY[j] AS a FROM t UNION SELECT ARRAY['9'::jsonb]) s ORDER BY a
+            SELECT s::text, (s).j = '9.0', (s).n = '5' FROM (SELECT j, n FROM t) s ORDER BY n
+            SELECT n FROM (SELECT j, n FROM t) s ORDER BY s
+            SELECT min(ARRAY[j])::text, array_position(array_agg(j ORDER BY n), '10.0'), array_agg(j) @> ARRAY['9.0'::jsonb], array_agg(j) && '{10.0}'::jsonb[] FROM t
+            SELECT j @> '{"b":1.5}', j @> '9', j <@ '[9,10,11]', j @> '[[9]]', j @> '{}', greatest(ARRAY[j], ARRAY['9.5'::jsonb])::text FROM t ORDER BY n
+            SELECT n, (SELECT j FROM t u WHERE u.n = t.n) AS k FROM t ORDER BY k, n
+            SELECT DISTINCT * FROM jsonb_array_elements('[10,9,{"a":1},{ "a":1},9]') ORDER BY 1
+            SELECT * FROM jsonb_array_elements('[10,9,8]') a JOIN jsonb_array_elements('[9,10]') b USING (value) ORDER BY 1
+            SELECT DISTINCT e.* FROM t, jsonb_each(CASE WHEN n < 4 THEN j END) e ORDER BY value
+            SELECT * FROM t a JOIN t b USING (j) ORDER BY 1, 2, 3
             """;
 
     private static final String OF_CONSTANTS = """
@@ -45,6 +61,48 @@ final class ExactQueries {
             SELECT to_json('2026-01-01 10:00'::timestamp), to_jsonb('2026-01-01 10:00Z'::timestamptz), to_json(interval '1 month'), to_json(NULL::int)
             SELECT regexp_matches('a1 b', '([a-z])([0-9])?', 'g'), regexp_match('a', 'b'), (regexp_match('abc', '(a|ab)(b?c)'))[1]
             SELECT 'a.' ~ '***=a.', 'ab' ~ '(?x) a b # c', 'aéa' ~ '\\Y', 'A' ~ '\\101', 'é' ~ '\\u00e9', regexp_replace('a.', '.', '', 'q')
+            SELECT 1.0 = '1.04', 1.0 IN ('1.04', '2'), 1.0 BETWEEN '1.04' AND '2', coalesce(NULL + 1.0, '1.04'), 1.5 + '1e-2', sum(1::bigint) < '1.4', '1.4' = '1.40'
+            SELECT 10 UNION SELECT '9' ORDER BY 1
+            SELECT ROW(1, 'a b', NULL, '', 'q"\\', true, 1.50, 2::float8, ARRAY[1, 2], ROW(1, 'x y'), '{"a": 1.0}'::json, interval '1 month')::text, concat(ROW(1, 2))
+            SELECT t::text, to_json(t), row_to_json(t), to_jsonb(t) FROM (SELECT 1.50 AS "a, (b", '2026-01-01 10:00Z'::timestamptz AS z, 'NaN'::float8 AS é, '[1.0, null]'::json AS j, NULL AS n, 1.123456789012345678 AS l) t
+            SELECT to_json(ROW(1, 'a')), array_to_json(ARRAY[1.50, NULL]), to_json(ARRAY['2026-01-01 10:00'::timestamp]), to_json('\\x015c61'::bytea), json_build_array(ARRAY[1e20::float8])
+            SELECT ARRAY[true]::text, ARRAY[ROW(1, 'a')]::text, ARRAY['null'::json, NULL]::text, 1.5::numeric::text, 1e15::float8::text, '\\x61'::bytea::text, interval '-1 day'::text
+            SELECT json_strip_nulls(' {"a": 1.50, "b": null, "c": [null, {"d": null, "e": "\\u00e9"}]}'), '{"$.a":1,"a":2}'::json->'$.a', '{"$[0]":null}'::json->>'$[0]'
+            SELECT a::text, a[2][1], array_length(a, 2), array_to_string(a, '-'), 3 = ANY (a), a @> ARRAY[[4, 1]], unnest(a) FROM (SELECT ARRAY[[1, 2], [3, 4]] AS a) t
+            SELECT c, c = 'a  ', c IN ('a '), c || '|', concat(c, '|'), format('%s|', c), length(c), c LIKE 'a', c ~ 'a$', to_json(c), (SELECT max(c)) FROM (SELECT 'a'::char(3) AS c) t GROUP BY c
+            SELECT *, count(*), 1.5::numeric(20, 18)::text FROM (SELECT 'a'::char(2) AS c) t GROUP BY 1 HAVING c = 'a'
+            SELECT 'a'::char(3) UNION SELECT 'b'::char(3) ORDER BY 1
+            SELECT * FROM (SELECT 1 a, 2 b) x JOIN (SELECT 3 c, 2 b) y USING (b) JOIN (SELECT 4 b) z ON true
+            SELECT * FROM (SELECT 0 o) w, (SELECT 1 a, 2 b) x FULL JOIN (SELECT 3 c, 4 b) y USING (b) RIGHT JOIN (VALUES (4, 3), (5, 6)) z(b, c) USING (c, b) ORDER BY b
+            SELECT p FROM (SELECT * FROM (SELECT 1 a, 2 b, 3 c) x NATURAL JOIN (SELECT 3 c, 2 b) y) s(p)
+            SELECT *, id FROM (SELECT 1 AS id) t, json_each('{"a":1.50,"b":null,"a":[1, 2]}')
+            SELECT z, z::text, to_json(z), ARRAY[z], ROW(z)::text FROM (VALUES ('1850-01-01 00:00Z'::timestamptz), ('1960-01-01 00:00Z')) t(z)
+            SELECT numeric '1.23456', float '0.123456789012', char(3) 'a', (1.5::numeric * 2.5::numeric)::text, (round(5) / 2)::float8, array_to_string(ARRAY[true, NULL], ','), cardinality(ARRAY[[1, 2]])
+            SELECT date '2026-01-02', true UNION SELECT '2026-1-1', 't' ORDER BY 1
+            SELECT * FROM json_each('{"a":1,"b":2}') WITH ORDINALITY e(k, v, n)
+            SELECT t IS NULL, t IS NOT NULL, to_json(t), count(t) OVER () FROM generate_series(1, 3) n LEFT JOIN (VALUES (1, 1), (2, NULL)) t(a, b) ON a = n ORDER BY n
+            SELECT timestamptz '2026-07-01 00:00Z' AT TIME ZONE z FROM unnest('{UTC+2,GMT-3,cet,MET,BST,EET,IST,WET,ART,NST,AST,ACT,CST,PST,EST,Etc/GMT+2}'::text[]) z
+            SELECT d, d::text, d::timestamp, to_json(d::timestamp) FROM (SELECT date '0001-01-01' - 1 AS d) t
+            """;
+
+    /** PostgreSQL refuses these, where DuckDB would round the text to an integer. */
+    static final String REFUSED = """
+            SELECT 1 = '1.4'
+            SELECT 1 IN (2, '14e-1')
+            SELECT 1 BETWEEN '1.4' AND 2
+            SELECT CASE 1 WHEN '1.4' THEN 1 END
+            SELECT CASE WHEN false THEN 1 ELSE '1.4' END
+            SELECT coalesce(NULL::int, '1.4')
+            SELECT 1 = ANY ('{1.4}')
+            SELECT (1, 2) = ('1.4', 2)
+            SELECT 1 UNION SELECT '1.4'
+            SELECT '1.4' IN (SELECT 1)
+            SELECT x >= '1.4' FROM generate_series(1, 2) x
+            SELECT repeat('a', '1.4')
+            SELECT * FROM generate_series(1, '2.6')
+            SELECT lag(1, 1, '1.4') OVER ()
+            SELECT '{1.4}'::int[]
+            SELECT 1 LIMIT '1.4'
             """;
 
     private ExactQueries() {}

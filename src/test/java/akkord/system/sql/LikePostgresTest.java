@@ -77,12 +77,13 @@ class LikePostgresTest {
             for (Connection each : List.of(oracle, akkord)) Rows.run(each, "SET TIME ZONE 'Europe/Berlin'");
             OddArguments calls = new OddArguments(oracle, akkord, random);
             Map<String, String> differences = calls.differences();
-            // DuckDB's own JSON functions write a number anew: 1.5 for 1.50.
-            differences.remove("json_strip_nulls($1)");
             assertThat(differences).as("-Dseed=" + seed).isEmpty();
             assertThat(calls.answered()).isGreaterThan(130);
             assertThat(ExactQueries.all(random))
                     .allSatisfy(query -> assertThat(Rows.of(akkord, query)).isEqualTo(Rows.of(oracle, query)));
+            assertThat(ExactQueries.REFUSED.lines())
+                    .allSatisfy(query -> assertThat(Rows.error(akkord, query).getSQLState())
+                            .isEqualTo(Rows.error(oracle, query).getSQLState()));
         }
     }
 

@@ -159,9 +159,7 @@ final class OddArguments {
     private static boolean isSame(String expected, String actual) {
         Double a = com.google.common.primitives.Doubles.tryParse(expected);
         Double b = com.google.common.primitives.Doubles.tryParse(actual);
-        // DuckDB prints no seconds in the offset of a local mean time.
-        return expected.replaceFirst("(:\\d\\d[.\\d]*\\+\\d\\d:\\d\\d):\\d\\d$", "$1")
-                        .equals(actual)
+        return expected.equals(actual)
                 || (a != null && b != null && Math.abs(a - b) <= 1e-11 * Math.max(1, Math.abs(a)));
     }
 }

@@ -16,11 +16,21 @@ CREATE MACRO pg_float8(part) AS CAST(part AS DOUBLE);
 CREATE MACRO pg_milliseconds(microseconds) AS CAST(microseconds AS DOUBLE) / 1000;
 CREATE MACRO pg_seconds(microseconds) AS CAST(microseconds AS DOUBLE) / 1000000;
 
+-- The class Notation takes a value and its type in these forms. It does not know the nested types that PostgreSQL lacks.
+CREATE MACRO pg_json_as_text(value) AS replace_type(value, NULL::JSON, NULL::VARCHAR);
+CREATE MACRO pg_parts(value) AS
+    CAST(to_json(replace_type(replace_type(replace_type(pg_json_as_text(value),
+    NULL::DOUBLE, NULL::VARCHAR), NULL::FLOAT, NULL::VARCHAR), NULL::TIMESTAMPTZ, NULL::VARCHAR)) AS VARCHAR);
+CREATE MACRO pg_zone_and_type(value) AS system.main.current_setting('TimeZone') || ' ' || typeof(value);
+CREATE MACRO pg_known_type(value) AS regexp_replace(typeof(value), '(?s).*\b(MAP\(|UNION\(|VARIANT\b).*', '');
+-- No zone has had an offset with seconds since 1972.
+CREATE MACRO pg_zoned_text(value) AS CASE WHEN value < TIMESTAMPTZ '1973-01-01 00:00:00+00'
+    THEN akkord_zoned_text(CAST(value AS VARCHAR), system.main.current_setting('TimeZone')) ELSE CAST(value AS VARCHAR) END;
+
 -- A macro's overloads cannot be chosen by an aggregate, so these ask for the type. DuckDB drops the other branches when it plans.
-CREATE MACRO pg_text(value) AS CASE WHEN typeof(value) IN ('DOUBLE', 'FLOAT')
-    THEN replace(replace(regexp_replace(CAST(value AS VARCHAR), '\.0$', ''), 'inf', 'Infinity'), 'nan', 'NaN')
-    WHEN typeof(value) LIKE '%]' THEN akkord_array_text(CAST(to_json(TRY_CAST(value AS VARCHAR[])) AS VARCHAR), '')
-    WHEN typeof(value) = 'INTERVAL' THEN replace(CAST(value AS VARCHAR), 'month', 'mon') ELSE CAST(value AS VARCHAR) END;
+CREATE MACRO pg_text(value) AS CASE WHEN regexp_matches(pg_known_type(value), '^(DOUBLE|FLOAT|INTERVAL|BLOB|STRUCT|TUPLE)|(\]|,(12|24|36)\))$')
+    OR regexp_matches(typeof(value), '^(DATE|TIMESTAMP)') AND regexp_matches(CAST(value AS VARCHAR), '^[01]|BC')
+    THEN akkord_to_text(pg_parts(value), pg_zone_and_type(value)) ELSE CAST(value AS VARCHAR) END;
 CREATE MACRO pg_json_number_text(value) AS regexp_replace(CAST(value AS VARCHAR), '\.0*$|(\.\d*[1-9])0+$', '\1');
 -- The CASE is inside the call, since DuckDB may evaluate a branch for a constant column while it plans.
 CREATE MACRO pg_count_rounded(value, counter) AS coalesce(akkord_rounded(
@@ -42,6 +52,12 @@ CREATE MACRO pg_json_array_elements(document) AS CAST(pg_json_elements(document)
 CREATE MACRO pg_json_array_elements_text(document) AS list_transform(pg_json_elements(document), lambda element: akkord_json_text(element, ''));
 CREATE MACRO pg_json_each(document) AS TABLE SELECT * REPLACE (
     coalesce(pg_json_member(document, key), pg_json_member(document, TRY_CAST(key AS BIGINT)), value) AS value) FROM json_each(document);
+CREATE MACRO pg_json_pair_list(document) AS
+    CAST(from_json(akkord_json_each(CAST(CAST(document AS JSON) AS VARCHAR), ''), '[["VARCHAR"]]') AS VARCHAR[][]);
+CREATE MACRO pg_json_pairs(document) AS TABLE SELECT __pair[1] AS key, CAST(__pair[2] AS JSON) AS value
+    FROM unnest(pg_json_pair_list(document)) AS __pairs(__pair);
+CREATE MACRO pg_json_numbered_pairs(document) AS TABLE SELECT __pair[1] AS key, CAST(__pair[2] AS JSON) AS value, ordinality
+    FROM unnest(pg_json_pair_list(document)) WITH ORDINALITY AS __pairs(__pair, ordinality);
 CREATE MACRO div(dividend, divisor) AS CAST(trunc(dividend / divisor) AS BIGINT);
 
 -- JsonbDialect, JsonbValues and JsonbClauses call these.
@@ -52,23 +68,31 @@ CREATE MACRO pg_jsonb_array(list) AS list_transform(list, lambda element: pg_jso
 CREATE MACRO pg_jsonb_sort_key(value) AS pg_jsonb_form(value, 'SORT_KEY');
 CREATE MACRO pg_jsonb_sort_keys(list) AS list_transform(list, lambda element: pg_jsonb_sort_key(element));
 CREATE MACRO pg_jsonb_key(value, place) AS CAST(akkord_jsonb_key(pg_jsonb_form(value, 'TEXT'), place) AS JSON);
+CREATE MACRO pg_jsonb_contains(a, b) AS akkord_jsonb_contains(pg_jsonb_form(a, 'TRIMMED'), pg_jsonb_form(b, 'TRIMMED')) = 'true';
+CREATE MACRO pg_jsonb_contained(a, b) AS pg_jsonb_contains(b, a);
+-- These take a value of any type, and apply to the jsonb values in it.
+CREATE MACRO pg_nested_form(value, form) AS
+    cast_to_type(akkord_jsonb_parts(pg_parts(value), form || ' ' || pg_zone_and_type(value)), pg_json_as_text(value));
+CREATE MACRO pg_nested_sort_key(value) AS list_transform([value], lambda __v: pg_nested_form(__v, 'SORT_KEY'))[1];
+CREATE MACRO pg_nested_trim_scale(value) AS list_transform([value], lambda __v: cast_to_type(pg_nested_form(__v, 'TRIMMED'), __v))[1];
+CREATE MACRO pg_nested_pair(value) AS
+    list_transform([value], lambda __v: CASE WHEN __v IS NOT NULL THEN {'k': pg_nested_form(__v, 'SORT_KEY'), 'v': __v} END)[1];
+CREATE MACRO pg_pair_value(pair) AS struct_extract(pair, 'v');
+CREATE MACRO pg_pair_values(pairs) AS list_transform(pairs, lambda __pair: struct_extract(__pair, 'v'));
+CREATE MACRO pg_nested_key(value, place) AS
+    list_filter([value], lambda __v: akkord_jsonb_key(akkord_to_json(pg_parts(__v), pg_zone_and_type(__v)), place) <> '')[1];
 CREATE MACRO pg_jsonb_concatenate(a, b) AS CAST(akkord_jsonb_concatenate(pg_jsonb_form(a, 'TEXT'), pg_jsonb_form(b, 'TEXT')) AS JSON);
 CREATE MACRO pg_json_unquoted(value) AS akkord_json_text(CAST(value AS VARCHAR), '');
 -- For an index, PostgreSQL treats a scalar as an array with one element.
 CREATE MACRO pg_jsonb_indexed(value) AS regexp_replace(CAST(value AS VARCHAR), '^[^[{].*', '[\0]');
-CREATE MACRO pg_jsonb_nullif(pair) AS CASE WHEN pg_jsonb_sort_key(pair[1]) = pg_jsonb_sort_key(pair[2]) THEN NULL ELSE pair[1] END;
-CREATE MACRO pg_jsonb_greatest(list) AS list[list_position(pg_jsonb_sort_keys(list), list_max(pg_jsonb_sort_keys(list)))];
-CREATE MACRO pg_jsonb_least(list) AS list[list_position(pg_jsonb_sort_keys(list), list_min(pg_jsonb_sort_keys(list)))];
+CREATE MACRO pg_jsonb_nullif(pair) AS CASE WHEN pg_nested_sort_key(pair[1]) = pg_nested_sort_key(pair[2]) THEN NULL ELSE pair[1] END;
+CREATE MACRO pg_jsonb_greatest(list) AS list[list_position(pg_nested_sort_key(list), list_max(pg_nested_sort_key(list)))];
+CREATE MACRO pg_jsonb_least(list) AS list[list_position(pg_nested_sort_key(list), list_min(pg_nested_sort_key(list)))];
 -- The lambda names the value, so that a nested call does not multiply its expression.
 CREATE MACRO pg_to_json(value, counter) AS CAST(list_transform([value], lambda v: CASE
     WHEN typeof(v) = 'JSON' THEN CAST(v AS VARCHAR)
-    WHEN typeof(v) LIKE 'DECIMAL(%,12)' THEN pg_json_number_text(v)
-    WHEN typeof(v) LIKE 'DECIMAL(%)' THEN akkord_plain_number(CAST(v AS VARCHAR), '')
-    WHEN typeof(v) IN ('DOUBLE', 'FLOAT') THEN regexp_replace(pg_text(v), '.*[yN]$', '"\0"')
-    WHEN typeof(v) = 'INTERVAL' THEN '"' || pg_text(v) || '"'
-    WHEN typeof(v) LIKE 'TIMESTAMP%' THEN
-        regexp_replace(regexp_replace(CAST(to_json(v) AS VARCHAR), ' (\d)', 'T\1', 'g'), '([-+]\d\d)"', '\1:00"', 'g')
-    WHEN typeof(v) = 'VARCHAR' THEN CAST(to_json(v) AS VARCHAR)
+    WHEN typeof(v) IN ('VARCHAR', 'INTEGER', 'BIGINT', 'BOOLEAN') THEN CAST(to_json(v) AS VARCHAR)
+    WHEN pg_known_type(v) <> '' THEN akkord_to_json(pg_parts(v), pg_zone_and_type(v))
     ELSE CAST(to_json(pg_count_long_numbers(v, counter)) AS VARCHAR) END)[1] AS JSON);
 CREATE MACRO pg_json_build(list, kind) AS CAST(akkord_json_build(
     CAST(to_json(list_transform(list, lambda part: CAST(part AS VARCHAR) || '')) AS VARCHAR), kind) AS JSON);
@@ -105,6 +129,7 @@ CREATE MACRO pg_decimal_total(addends, rests, counter) AS CAST(akkord_decimal(co
 CREATE MACRO pg_decimal_mean(total, addends, counter) AS pg_decimal_operation(total, addends, 'mean', counter);
 CREATE MACRO pg_decimal_widened(number, other) AS number + cast_to_type(0, other);
 CREATE MACRO pg_round_float(number) AS CASE WHEN abs(number - trunc(number)) = 0.5 THEN 2 * round(number / 2) ELSE round(number) END;
+CREATE MACRO pg_decimal_fractional(number) AS number + 0.000000000000000000;
 CREATE MACRO pg_decimal_whole(number) AS round(number);
 CREATE MACRO pg_decimal_digits(number) AS akkord_plain_number(CAST(number AS VARCHAR), '');
 CREATE MACRO pg_decimal_double(number) AS CAST(CAST(number AS VARCHAR) AS DOUBLE);
@@ -125,7 +150,10 @@ CREATE MACRO postgres_split_part_3(text, delimiter, part) AS CASE WHEN part = 0 
 CREATE MACRO postgres_string_to_array_2(text, delimiter) AS CASE WHEN text = '' THEN []
     WHEN delimiter = '' AND text IS NOT NULL THEN [text] ELSE string_split(text, coalesce(delimiter, '')) END;
 CREATE MACRO postgres_to_hex_1(number) AS lower(CASE WHEN typeof(number) = 'INTEGER' THEN right(to_hex(number), 8) ELSE to_hex(number) END);
-CREATE MACRO postgres_array_length_2(list, dimension) AS CASE WHEN dimension = 1 THEN CAST(nullif(len(list), 0) AS INTEGER) END;
+CREATE MACRO postgres_array_length_2(list, dimension) AS CAST(nullif(CASE WHEN dimension = 1 THEN len(list)
+    WHEN dimension BETWEEN 2 AND 6 AND ends_with(typeof(list), repeat('[]', least(dimension, 6)))
+    THEN json_array_length(to_json(list), '$' || repeat('[0]', least(dimension, 6) - 1)) END, 0) AS INTEGER);
+CREATE MACRO postgres_json_strip_nulls_1(document) AS CAST(akkord_json_strip_nulls(CAST(CAST(document AS JSON) AS VARCHAR), '') AS JSON);
 CREATE MACRO postgres_json_array_length_1(list) AS CAST(len(pg_json_elements(list)) AS INTEGER);
 CREATE MACRO postgres_jsonb_array_length_1(list) AS postgres_json_array_length_1(list);
 CREATE MACRO postgres_json_extract_path_2(document, a) AS
@@ -141,12 +169,24 @@ CREATE MACRO pg_concatenate(a, b) AS
     CASE WHEN typeof(a || b) LIKE '%]' THEN coalesce(a || b, cast_to_type(a, a || b), cast_to_type(b, a || b)) ELSE a || b END;
 CREATE MACRO pg_shift_right(value, bits) AS value >> (bits & CASE typeof(value) WHEN 'INTEGER' THEN 31 WHEN 'BIGINT' THEN 63 ELSE -1 END);
 CREATE MACRO pg_output(value) AS CASE WHEN typeof(value) = 'BOOLEAN' THEN left(CAST(value AS VARCHAR), 1) ELSE pg_text(value) END;
-CREATE MACRO pg_unpadded(text) AS rtrim(text, ' ');
+CREATE MACRO postgres_array_to_string_2(list, delimiter) AS array_to_string(list_transform(list, lambda __v: pg_output(__v)), delimiter);
+-- In PostgreSQL an abbreviation is a fixed offset, and UTC+2 is west of Greenwich.
+CREATE MACRO pg_zone(name) AS coalesce(MAP {'CET': 'Etc/GMT-1', 'MET': 'Etc/GMT-1', 'BST': 'Etc/GMT-1', 'EET': 'Etc/GMT-2', 'IST': 'Etc/GMT-2', 'WET': 'UTC',
+    'ART': 'Etc/GMT+3', 'NST': 'GMT-03:30', 'AST': 'Etc/GMT+4', 'ACT': 'Etc/GMT+5', 'CST': 'Etc/GMT+6', 'PST': 'Etc/GMT+8'}[upper(name)],
+    CASE WHEN regexp_matches(name, '(?i)^(UTC|GMT)[-+]') THEN translate(name, '+-', '-+') ELSE name END);
+-- DuckDB would read 03/04/26 as a day in the year 3.
+CREATE MACRO pg_year_first(value) AS CASE WHEN CAST(CASE WHEN typeof(value) = 'VARCHAR' AND regexp_matches(CAST(value AS VARCHAR), '^\s*\d\d?[-/ ]')
+    THEN 'a date without a four-digit year at its start' END AS DATE) IS NULL THEN value END;
+CREATE MACRO pg_field_types(fields) AS json_type(to_json(pg_json_as_text(fields)), '$.*');
+CREATE MACRO pg_row_is_null(fields) AS coalesce(list_distinct(pg_field_types(fields)) = ['NULL'], true);
+CREATE MACRO pg_row_is_not_null(fields) AS coalesce(NOT list_contains(pg_field_types(fields), 'NULL'), false);
+CREATE MACRO pg_row_or_null(fields) AS CASE WHEN NOT pg_row_is_null(fields) THEN fields END;
+CREATE MACRO pg_unpadded(text, length) AS rtrim(text, ' ');
 CREATE MACRO pg_padded(text, length) AS rpad(text, length, ' ');
 CREATE MACRO pg_slice_bound(index) AS CASE WHEN index < 0 THEN 0 ELSE index END;
 CREATE MACRO pg_subscript(index) AS CASE WHEN typeof(index) LIKE '%INT%' AND CAST(index AS VARCHAR) LIKE '-%' THEN NULL ELSE index END;
 -- The inner cast fails for a text with a fraction, which DuckDB would round. Unlike error(), it is allowed inside try().
-CREATE MACRO pg_whole(value) AS CASE WHEN CAST(CASE WHEN typeof(value) = 'VARCHAR' AND regexp_matches(CAST(value AS VARCHAR), '\.\d*[1-9]')
+CREATE MACRO pg_whole(value) AS CASE WHEN CAST(CASE WHEN typeof(value) LIKE 'VARCHAR%' AND regexp_matches(CAST(value AS VARCHAR), '\.\d*[1-9]|[eE]-')
     THEN CAST(value AS VARCHAR) || ' (not a whole number)' END AS BIGINT) IS NULL THEN value END;
 
 -- Functions of PostgreSQL that DuckDB lacks or names otherwise.

@@ -504,10 +504,11 @@ class NamedQueriesTest {
                 .containsExactly("{'m':true,'d':'[1,2]'}", "{'m':true,'d':'[1,2]'}", "{'m':['a'],'d':'[1, 2]'}");
     }
 
-    @Test
-    void equalJsonbKeysShareATotalAfterARestart() {
+    @ParameterizedTest
+    @ValueSource(strings = {"d::jsonb", "ARRAY[d::jsonb]"})
+    void equalJsonbKeysShareATotalAfterARestart(String key) {
         node.write("t", "{'d':{'b':1.0,'a':2}}");
-        NamedQuery query = new NamedQuery(node, "SELECT d::jsonb, count(*) AS n FROM t GROUP BY 1");
+        NamedQuery query = new NamedQuery(node, "SELECT " + key + " AS k, count(*) AS n FROM t GROUP BY 1");
         query.run();
 
         node.write("t", "{'d':{'a':2,'b':1}}");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.v1.NewRecord;
+import akkord.protocol.grpc.v1.SqlParameter;
 import akkord.protocol.grpc.v1.SqlRequest;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
@@ -32,23 +33,22 @@ class QueriesTest {
 
         assertThat(node.rows("SELECT d->>'$.a[0].b', json_extract(d, '$.a[0]'), d->'$.a[1].b' FROM t"))
                 .containsExactly("1.123456789012345678|{\"b\":1.123456789012345678}|null");
-        assertThat(node.notices).isEmpty();
+        assertThat(node.notices).singleElement().asString().contains("as a path");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "d->>'$.*' FROM t",
+                "json_extract_string(d, '$.*') FROM t",
                 "json_value(_value, '$.d.a') FROM t",
                 "json_object('x', d, 'n', n) FROM t",
-                "to_json(t) FROM t",
-                "json_extract(d, ['$.a', '$.b']) FROM t",
-                "from_json(d, '{\"a\":\"DOUBLE\"}'::json) FROM t",
-                "json_extract(d, '$.*'::text) FROM t GROUP BY 1",
-                "json_build_object('x', unnest([[d]])) FROM t",
+                "to_json(MAP {'a': d}) FROM t",
+                "json_extract(d, ['$.a', '$.b'])[1] FROM t",
+                "from_json(d, '{\"a\":\"DOUBLE\"}'::json)::text FROM t",
+                "json_extract(d, '$.*'::text)::text FROM t GROUP BY 1",
                 "value FROM t, json_tree(d)",
                 "json_group_array(d) FROM t",
-                "json_build_array(array_agg(d), sum(n)) FROM t GROUP BY n"
+                "json_array(array_agg(d), sum(n)) FROM t GROUP BY n"
             })
     void aJsonFunctionGetsANoticeOnlyForANumberThatItMayRound(String select) {
         node.write("t", "{'n':0.5,'d':{'a':0.30000000000000004}}");
@@ -117,6 +117,13 @@ class QueriesTest {
             count(*) FROM t GROUP BY d::jsonb; write jsonb_trim_scale; 1
             count(*) FROM (SELECT d::jsonb FROM t UNION SELECT '[2]'); write jsonb_trim_scale; 3
             count(*) FROM (SELECT d::jsonb FROM t) a JOIN (SELECT '[1]'::jsonb AS d) b USING (d); write jsonb_trim_scale; 1
+            count(*) FROM t GROUP BY ARRAY[d::jsonb]; write jsonb_trim_scale; 1
+            count(DISTINCT s) = '1.4' FROM t; cast the value to numeric; t
+            (ARRAY[[1, 2]])[1]; write list_extract; {1,2}
+            (ARRAY[1] || '{2}') IS NULL; write ARRAY; f
+            'ab'::bytea = '\\x6162'; need a cast; f
+            '03/04/26'::date; four-digit year; 0003-04-26
+            x'1f'; bit strings; \\x1f
             "S" FROM t; column "S" does not exist; a
             """)
     void anotherMeaningThanInPostgresIsRefusedExceptInTheLegacyDialect(String select, String advice, String legacy) {
@@ -127,6 +134,58 @@ class QueriesTest {
                 .hasMessageNotContaining("akkord.");
         node.hasLegacyDialect = true;
         assertThat(node.rows("SELECT " + select)).containsOnly(legacy);
+    }
+
+    @Test
+    void aTextIsNotRoundedToTheTypeOfAJsonNumber() {
+        node.write("t", "1={'n':1,'s':'1.4','d':{'a':1.4}}");
+
+        assertThat(
+                        node.rows(
+                                "SELECT n = '1.4', n < '1.4', n IN ('1.4'), n + '0.4', n = s, d->>'a' = 1, d->'a' = 1, _key = n, n = '1.0' FROM t"))
+                .containsExactly("f|t|f|1.4|f|f|f|t|t");
+        assertThat(node.notices).isEmpty();
+        for (String type : List.of("", "text")) {
+            SqlRequest.Builder request = SqlRequest.newBuilder()
+                    .setStatement("SELECT n FROM t WHERE n = $1")
+                    .addParameters(SqlParameter.newBuilder().setText("1.4").setType(type));
+            node.run(RunStatement.newBuilder().setRequest(request), output -> {
+                assertThat(output.getResponse().getRows().getRowsList()).isEmpty();
+                return true;
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            ARRAY[[1], [2]]; [[1],[2]]; sent as JSON
+            t FROM (SELECT 1 AS a) t; {"a":1}; sent as JSON
+            ARRAY['a'::char(2)]; {a}; trailing spaces
+            '{"a":1}'::json->'$.a'; 1; as a path
+            pg_typeof('a'); varchar; DuckDB's name
+            """)
+    void aResultThatStaysAsInEarlierReleasesGetsANotice(String select, String result, String notice) {
+        assertThat(node.rows("SELECT " + select)).containsExactly(result);
+        assertThat(node.notices).singleElement().asString().contains(notice);
+    }
+
+    @Test
+    void jsonEachHasMoreColumnsOnlyForAStatementThatNamesOne() {
+        assertThat(node.rows("SELECT e.* FROM orders, json_each(items->0) e")).containsExactly("sku|\"x\"");
+        assertThat(node.rows("SELECT key, e.type, fullkey FROM orders, json_each(items->0) e"))
+                .containsExactly("sku|VARCHAR|$.sku");
+    }
+
+    @Test
+    void jsonbOfATopicIsMatchedThroughAStarAndSortedByASubquery() {
+        node.write("t", "{'n':1,'d':[10]}", "{'n':2,'d':[9]}");
+
+        assertThat(node.rows("SELECT (SELECT d::jsonb FROM t u WHERE u.n = t.n) AS j FROM t ORDER BY j"))
+                .containsExactly("[9]", "[10]");
+        assertThat(node.rows("SELECT DISTINCT * FROM t JOIN (SELECT '[ 9]'::jsonb AS d) s USING (d)"))
+                .singleElement()
+                .asString()
+                .startsWith("[9]|2|0|1|");
     }
 
     @Test
@@ -276,7 +335,6 @@ class QueriesTest {
                         "SELECT a FROM t FULL JOIN (SELECT b AS a FROM t) u USING (a)",
                         "SELECT a = ANY(ARRAY[b]) FROM t",
                         "SELECT (a, 1) IS DISTINCT FROM (b, 1) FROM t",
-                        "SELECT a = '1.005' FROM t",
                         "SELECT coalesce(1.005, n::numeric(38, 1)) FROM orders"))
                 .allSatisfy(query -> {
                     node.rows(query);

@@ -15,7 +15,7 @@ public record JsonbDialect(DuckSession duck) {
 
     public static final String ARRAY = "pg_jsonb_array";
 
-    private static final String TO_JSON = "pg_to_json";
+    public static final String TO_JSON = "pg_to_json";
 
     void translate(ObjectNode query) {
         for (ObjectNode node : Trees.all(query, each -> each.has("class"))) {
@@ -26,15 +26,16 @@ public record JsonbDialect(DuckSession duck) {
                             part -> Trees.is(part, "STAR")
                                     && part.path("columns").asBoolean());
             if (function.matches("jsonb?_build_(object|array)") && !hasStar) build(node, function.endsWith("object"));
-            if (function.matches("to_jsonb?") && node.path("children").size() == 1) {
+            if (function.matches("to_jsonb?|(row|array)_to_json")
+                    && node.path("children").size() == 1) {
                 TreeDialect.call(node, TO_JSON);
                 node.withArrayProperty("children").add(duck.parseExpression(duck.inexactCounter()));
             }
             if (isJsonb(node.path("cast_type")) || function.matches("to_jsonb|jsonb_build_(object|array)"))
                 TreeDialect.wrap(duck, node, VALUE);
             else if (isJsonb(node.at("/cast_type/type_info/child_type"))) TreeDialect.wrap(duck, node, ARRAY);
-            else if (function.startsWith("jsonb_array_elements") && node.at("/children/0") instanceof ObjectNode array)
-                TreeDialect.wrap(duck, array, VALUE);
+            else if (function.matches("jsonb_(array_elements.*|each)")
+                    && node.at("/children/0") instanceof ObjectNode array) TreeDialect.wrap(duck, array, VALUE);
         }
     }
 

@@ -112,7 +112,7 @@ public final class TokenDialect {
             return;
         }
         if (in.peek(2).is("_pg_expandarray") && in.accept("information_schema", ".")) return;
-        boolean isType = expectsType;
+        boolean isType = expectsType || (!isLegacy && isTypedLiteral());
         expectsType = false;
         if (isType && type()) return;
         if (qualifiedOperator() || defaultCollation() || objectCast() || anyOfLiteral() || jsonPath() || similarTo())
@@ -129,6 +129,15 @@ public final class TokenDialect {
         if (token.is("(")) inCast.push(in.peek(-2).isAny("cast", "try_cast"));
         else if (token.is(")")) inCast.poll();
         expectsType = token.is("::") || (token.is("as") && Boolean.TRUE.equals(inCast.peek()));
+    }
+
+    /** Whether a literal such as {@code numeric '1.5'} begins here, whose type needs a translation. */
+    private boolean isTypedLiteral() {
+        return in.peek(0).isAny("numeric", "decimal", "float")
+                ? in.peek(1).kind() == Kind.STRING
+                : in.peek(0).isAny("char", "character", "varchar")
+                        && in.peek(1).is("(")
+                        && in.peek(4).kind() == Kind.STRING;
     }
 
     private String word(Token word) {
@@ -176,13 +185,13 @@ public final class TokenDialect {
 
     private boolean type() {
         int length = in.peek(1).is("varying") ? 3 : 2;
-        boolean isPadded = !isLegacy && length == 2 && in.peek(0).isAny("char", "character");
-        if (isPadded && !in.peek(1).isAny("(", "[")) {
+        boolean isPadded = !isLegacy && length == 2 && in.peek(0).isAny("char", "character", "bpchar");
+        if (isPadded && !in.peek(0).is("bpchar") && !in.peek(1).isAny("(", "[")) {
             in.next();
             out.append(PADDED_TEXT).append("1 ");
             return true;
         }
-        if (in.peek(0).isAny("varchar", "char", "character")
+        if ((isPadded || in.peek(0).isAny("varchar", "char", "character"))
                 && in.peek(length - 1).is("(")
                 && in.peek(length).text().matches("\\d{1,9}")
                 && in.peek(length + 1).is(")")

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,6 +25,11 @@ public final class TreeDialect {
     /** A macro of setup.sql with this prefix, a function's name and a number of arguments replaces such calls of the function. */
     public static final String REPLACEMENT = "postgres_";
 
+    /** The macro around a cast to {@code char(n)}. Its second argument is n. */
+    public static final String UNPADDED = "pg_unpadded";
+    /** The macro for {@code json_each} with all of DuckDB's columns. */
+    public static final String JSON_EACH = "pg_json_each";
+
     private static final Map<String, String> LIKES =
             Map.of("~~", "like_escape", "!~~", "not_like_escape", "~~*", "ilike_escape", "!~~*", "not_ilike_escape");
     private static final Set<String> SCALARS_IN_FROM = Set.of(
@@ -33,7 +39,7 @@ public final class TreeDialect {
 
     /** These functions of DuckDB read the numbers of a document as doubles. */
     private static final Pattern ROUNDING_JSON_FUNCTIONS = Pattern.compile(
-            "json|from_json.*|(array_|row_)?to_jsonb?|json_(extract.*|value|tree|each|transform.*|.*merge.*|pretty|object|array|quote|group_(array|object)|normalize|strip_nulls|set|insert|replace|remove)");
+            "json|from_json.*|(array_|row_)?to_jsonb?|json_(extract.*|value|tree|each|transform.*|.*merge.*|pretty|object|array|quote|group_(array|object)|normalize|set|insert|replace|remove)");
 
     private static final String DIGITS_CHECK = "pg_count_long_numbers";
 
@@ -57,10 +63,12 @@ public final class TreeDialect {
     private final String user;
     private final String version;
     private final boolean isLegacy;
+    private final Consumer<String> notices;
     /** The arguments of round and trunc, whose further digits nobody misses. */
     private final Set<JsonNode> rounded = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
-    public TreeDialect(DuckSession duck, String user, String version, boolean isLegacy) {
+    public TreeDialect(DuckSession duck, String user, String version, boolean isLegacy, Consumer<String> notices) {
+        this.notices = notices;
         this.isLegacy = isLegacy;
         this.duck = duck;
         this.user = user;
@@ -77,7 +85,6 @@ public final class TreeDialect {
                             part -> Trees.is(part, "STAR")
                                     && (part == item || part.path("columns").asBoolean())))
                 name((ObjectNode) item, UNNAMED);
-        query.path("select_list").forEach(item -> pad((ObjectNode) item));
         JsonbDialect jsonb = new JsonbDialect(duck);
         if (!isLegacy) {
             new RowDialect(duck).translate(query);
@@ -98,14 +105,6 @@ public final class TreeDialect {
         elementsByAlias(query);
         Trees.all(query, node -> Trees.isTable(node) && Trees.type(node).equals("TABLE_FUNCTION"))
                 .forEach(TreeDialect::nameSingleColumn);
-    }
-
-    /** The trailing spaces of a {@code char(n)} count only when it is printed. */
-    private void pad(ObjectNode item) {
-        String type = item.at("/cast_type/type_info/expr/type_name").asText();
-        if (!type.matches(TokenDialect.PADDED_TEXT + "\\d+")) return;
-        wrap(item, "pg_padded");
-        item.withArrayProperty("children").add(duck.parseExpression(length(type)));
     }
 
     private static String length(String textType) {
@@ -201,7 +200,7 @@ public final class TreeDialect {
     private void jsonTable(ObjectNode table) {
         String function = Trees.functionName(table.path("function")).replace("jsonb_", "json_");
         if (function.equals("json_each") && table.at("/function/children").size() == 1)
-            call((ObjectNode) table.path("function"), "pg_json_each");
+            call((ObjectNode) table.path("function"), JSON_EACH);
         if (!function.startsWith("json_array_elements")) return;
         call((ObjectNode) table.path("function"), "pg_" + function);
         wrap((ObjectNode) table.path("function"), "unnest");
@@ -243,6 +242,12 @@ public final class TreeDialect {
             case "make_date", "make_timestamp", "make_timestamptz" -> {
                 if (expression.path("children").size() > 1) wrap((ObjectNode) expression.at("/children/0"), "pg_year");
             }
+            case "timezone" -> {
+                if (!isLegacy
+                        && expression.path("children").size() == 2
+                        && !expression.at("/children/0/cast_type/id").asText().equals("INTERVAL"))
+                    wrap((ObjectNode) expression.at("/children/0"), "pg_zone");
+            }
             case ">>" -> call(expression, "pg_shift_right");
             case "json_build_object", "jsonb_build_object" -> call(expression, "json_object");
             case "json_build_array", "jsonb_build_array" -> call(expression, "json_array");
@@ -283,6 +288,15 @@ public final class TreeDialect {
         }
         String text = Trees.literal(step).orElse("");
         boolean isArrow = arrow.path("is_operator").asBoolean();
+        if (isArrow && !isLegacy && text.matches("(?s)\\$[.\\[].*")) {
+            notices.accept("an arrow reads a key that begins with $. or $[ as a path, which PostgreSQL does not;"
+                    + " write json_extract or json_extract_string for a path, and json_extract_path for a key");
+            if (!text.contains("*") && !text.contains("..")) {
+                keyOrPath(arrow);
+                if (asText) wrap(arrow, "pg_json_unquoted");
+                return;
+            }
+        }
         if (text.length() <= PATH_CHARS_MAX && text.matches("\\$(" + PATH_STEP + ")+")) followPath(arrow, text);
         else if (text.matches(isArrow ? "(?s)\\$[.\\[].*" : "(?s)[$/].*")
                 || Trees.functionName(step).equals("list_value")
@@ -291,6 +305,16 @@ public final class TreeDialect {
             return;
         }
         call(arrow, asText ? "pg_json_member_text" : "pg_json_member");
+    }
+
+    /** Finds the key as PostgreSQL does. In a document without that key, follows the path as 0.3.0 did. */
+    private void keyOrPath(ObjectNode arrow) {
+        ObjectNode path = arrow.deepCopy().put("alias", "");
+        call(path, "json_extract");
+        jsonMember(path, false);
+        call(arrow, "pg_json_member");
+        wrap(arrow, "coalesce");
+        arrow.withArrayProperty("children").add(path);
     }
 
     /** Replaces the arguments by the path's last step, and the member to which the earlier steps lead. */
@@ -398,16 +422,23 @@ public final class TreeDialect {
         }
         if (!cast.path("try_cast").asBoolean()
                 && Set.of("SMALLINT", "INTEGER", "BIGINT")
-                        .contains(cast.at("/cast_type/id").asText())
+                        .contains(cast.at("/cast_type/type_info/child_type/id")
+                                .asText(cast.at("/cast_type/id").asText()))
                 && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
             wrap(value, "pg_whole");
         String type = cast.at("/cast_type/type_info/expr/type_name").asText();
+        if (!isLegacy
+                && !cast.path("try_cast").asBoolean()
+                && (type.isEmpty() ? cast.at("/cast_type/id").asText() : type).matches("(?i)date|timestamp.*")
+                && !Trees.literal(value).orElse("").matches("\\d{4}.*")
+                && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
+            wrap(value, "pg_year_first");
         if (type.matches("(" + TokenDialect.LIMITED_TEXT + "|" + TokenDialect.PADDED_TEXT + ")\\d+")) {
             asText(value);
             ObjectNode cut = duck.parseExpression("\"left\"(CAST(1 AS VARCHAR), " + length(type) + ")");
             ((ObjectNode) cut.at("/children/0")).set("child", value);
             Trees.replace(cast, cut);
-            if (type.startsWith(TokenDialect.PADDED_TEXT)) wrap(cast, "pg_unpadded");
+            if (type.startsWith(TokenDialect.PADDED_TEXT)) wrap(duck, cast, UNPADDED, length(type));
             return;
         }
         if (cast.at("/cast_type/type_info/scale").asInt() != ResultType.BARE_NUMERIC_SCALE
@@ -486,6 +517,12 @@ public final class TreeDialect {
         call.putArray("children").addObject().<ObjectNode>setAll(expression).put("alias", "");
         call.put("alias", expression.path("alias").asText());
         expression.removeAll().setAll(call);
+    }
+
+    /** As {@link #wrap(DuckSession, ObjectNode, String)}, with a second argument in SQL. */
+    public static void wrap(DuckSession duck, ObjectNode expression, String function, String argument) {
+        wrap(duck, expression, function);
+        expression.withArrayProperty("children").add(duck.parseExpression(argument));
     }
 
     private void constant(ObjectNode expression, String text) {

@@ -68,7 +68,16 @@ public final class Database {
         define("akkord_replace", RegexFunctions::replace);
         define("akkord_split", RegexFunctions::split);
         define("akkord_matches", RegexFunctions::matches);
-        define("akkord_array_text", (json, unused) -> ResultType.of("VARCHAR[]").text(json));
+        define("akkord_json_each", (json, unused) -> JsonText.each(json.strip()));
+        define("akkord_json_strip_nulls", (json, unused) -> JsonText.withoutNulls(json.strip()));
+        define("akkord_jsonb_contains", (whole, part) -> Boolean.toString(Jsonb.contains(whole, part)));
+        define("akkord_zoned_text", TimeText::withExactOffset);
+        define("akkord_to_text", (value, type) -> Notation.of(type).text(value));
+        define("akkord_to_json", (value, type) -> Notation.of(type).json(value));
+        define("akkord_jsonb_parts", (value, formAndType) -> {
+            String[] call = formAndType.split(" ", 2);
+            return Notation.of(call[1]).converted(value, Jsonb.valueOf(call[0]));
+        });
         define(
                 "akkord_decimal",
                 (operation, handle) -> Decimals.compute(operation, () -> scans.count(Long.parseLong(handle), 0)));

@@ -20,7 +20,61 @@ final class JsonText {
 
     private static final Pattern LONG_FRACTION = Pattern.compile("(?<![\\w\".])(?=[\\d.]{17})\\d{1,300}\\.\\d{1,300}");
 
+    /** A field of an object, or an element of an array with its index as the key. */
+    record Member(String key, String json) {
+        boolean isNull() {
+            return json.equals("null");
+        }
+    }
+
     private JsonText() {}
+
+    /** Returns the members as they are written, also those with a repeated key. A scalar has none. */
+    static List<Member> members(String json) {
+        try (JsonParser parser = JSON.createParser(json)) {
+            List<Member> members = new ArrayList<>();
+            if (parser.nextToken() == JsonToken.START_ARRAY)
+                for (String element : elements(parser, json))
+                    members.add(new Member(Integer.toString(members.size()), element));
+            else
+                for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                    parser.nextToken();
+                    members.add(new Member(name, raw(parser, json)));
+                }
+            return members;
+        } catch (IOException malformed) {
+            throw new IllegalArgumentException("malformed JSON", malformed);
+        }
+    }
+
+    static boolean isScalar(String json) {
+        return !json.startsWith("{") && !json.startsWith("[");
+    }
+
+    /** Returns the rows of {@code json_each} as an array of pairs of strings. A scalar is one row without a key, as in DuckDB. */
+    static String each(String json) {
+        ArrayNode rows = Trees.object().arrayNode();
+        if (isScalar(json)) rows.addArray().addNull().add(json);
+        for (Member member : members(json)) rows.addArray().add(member.key()).add(member.json());
+        return Trees.write(rows);
+    }
+
+    /** Drops the fields whose value is null, and all white space. */
+    static String withoutNulls(String json) {
+        if (isScalar(json))
+            return json.startsWith("\"") ? quoted(Trees.read(json).asText()) : json;
+        boolean isArray = json.startsWith("[");
+        StringJoiner kept = isArray ? new StringJoiner(",", "[", "]") : new StringJoiner(",", "{", "}");
+        for (Member member : members(json))
+            if (isArray) kept.add(withoutNulls(member.json()));
+            else if (!member.isNull()) kept.add(quoted(member.key()) + ":" + withoutNulls(member.json()));
+        return kept.toString();
+    }
+
+    /** Returns a JSON string with PostgreSQL's escapes. */
+    static String quoted(String text) {
+        return Jsonb.TEXT.string(text);
+    }
 
     /** Whether the text has a number with a fraction that a double would round. */
     static boolean hasLongNumber(String json) {

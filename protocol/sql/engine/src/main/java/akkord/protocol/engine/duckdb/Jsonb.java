@@ -49,6 +49,19 @@ enum Jsonb {
         return areObjects ? TEXT.of("{" + members + "}") : "[" + members + "]";
     }
 
+    /** The containment operator for two values in the form {@link #TRIMMED}. Only the outermost array contains a bare scalar. */
+    static boolean contains(String whole, String part) {
+        return includes(whole, whole.startsWith("[") && JsonText.isScalar(part) ? "[" + part + "]" : part);
+    }
+
+    private static boolean includes(String whole, String part) {
+        if (JsonText.isScalar(part) || whole.charAt(0) != part.charAt(0)) return whole.equals(part);
+        List<JsonText.Member> members = JsonText.members(whole);
+        return JsonText.members(part).stream().allMatch(wanted -> members.stream()
+                .anyMatch(member -> (part.startsWith("[") || member.key().equals(wanted.key()))
+                        && includes(member.json(), wanted.json())));
+    }
+
     private String value(JsonParser parser) throws IOException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser);
@@ -78,7 +91,7 @@ enum Jsonb {
         return (this != SORT_KEY ? "[" : "5" + HEX.toHexDigits(elements.size())) + String.join(", ", elements) + "]";
     }
 
-    private String string(String text) {
+    String string(String text) {
         if (this == SORT_KEY) return "2" + HEX.formatHex(text.getBytes(UTF_8)) + " ";
         StringBuilder quoted = new StringBuilder("\"");
         text.chars().forEach(character -> {

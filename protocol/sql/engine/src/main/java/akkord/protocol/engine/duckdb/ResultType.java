@@ -64,6 +64,7 @@ public record ResultType(SqlType element, boolean isArray, boolean trimsZeros) {
     private String castElement(String value) {
         return switch (element) {
             case BYTEA -> "'\\x' || lower(hex(" + value + "))";
+            case TIMESTAMPTZ -> "pg_zoned_text(" + value + ")";
             case JSON -> "CAST(CAST(" + value + " AS JSON) AS VARCHAR)";
             default -> "CAST(" + value + " AS VARCHAR)";
         };
@@ -79,6 +80,7 @@ public record ResultType(SqlType element, boolean isArray, boolean trimsZeros) {
     private String elementText(String cast) {
         return switch (element) {
             case BOOL -> cast.substring(0, 1);
+            case DATE, TIMESTAMP, TIMESTAMPTZ -> TimeText.withEraLast(cast);
             case FLOAT4, FLOAT8 -> floatText(cast);
             case NUMERIC -> trimsZeros || cast.startsWith(".") || cast.startsWith("-.") ? decimalText(cast) : cast;
             case INTERVAL ->

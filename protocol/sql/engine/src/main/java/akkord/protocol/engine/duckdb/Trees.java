@@ -203,6 +203,34 @@ public final class Trees {
                         || isSame(part.getValue(), b.path(part.getKey())));
     }
 
+    /** Copies an expression. The copy shares the tables of its subqueries, since the planner knows tables by their identity. */
+    public static JsonNode copy(JsonNode node) {
+        if (!node.isContainerNode() || isTable(node)) return node;
+        if (node.isArray()) {
+            ArrayNode array = NODES.arrayNode();
+            node.forEach(child -> array.add(copy(child)));
+            return array;
+        }
+        ObjectNode object = object();
+        for (var field : node.properties()) object.set(field.getKey(), copy(field.getValue()));
+        return object;
+    }
+
+    /** Returns the arguments of a call or an operator, or the results of a CASE with its ELSE first. */
+    public static List<JsonNode> operands(JsonNode node) {
+        List<JsonNode> operands = new ArrayList<>();
+        node.path("children").forEach(operands::add);
+        for (String name : List.of("left", "right", "input", "lower", "upper", "else_expr", "default_expr"))
+            if (node.hasNonNull(name)) operands.add(node.get(name));
+        node.path("case_checks").forEach(check -> operands.add(check.path("then_expr")));
+        return operands;
+    }
+
+    /** Whether the node is a quoted literal, also in a bound plan. */
+    public static boolean isString(JsonNode node) {
+        return node.path("value").path("value").isTextual();
+    }
+
     /** Turns an expression into another, and keeps its alias. */
     public static void replace(ObjectNode expression, ObjectNode replacement) {
         String alias = expression.path("alias").asText();

@@ -62,10 +62,14 @@ final class Totals {
         StringJoiner isChanged = new StringJoiner(" OR ");
         for (int i = 0; i < columns.size(); i++) {
             String text = "json_extract_string(_value, " + i + ")";
-            String value = "TRY_CAST(" + text + " AS " + columns.get(i).type() + ")";
+            String type = columns.get(i).type();
+            String parsed = type.contains("JSON")
+                    ? "try(cast_to_type(" + text + ", pg_json_as_text(CAST(NULL AS " + type + "))))"
+                    : text;
+            String value = "TRY_CAST(" + parsed + " AS " + type + ")";
             values.add(value);
             isChanged.add("(" + text + " IS NOT NULL AND " + value + " IS NULL)");
-            if (columns.get(i).type().matches(NUMBERS))
+            if (type.matches(NUMBERS))
                 isChanged.add("TRY_CAST(" + text + " AS DECIMAL(38,18)) <> TRY_CAST(CAST(" + value
                         + " AS VARCHAR) AS DECIMAL(38,18))");
         }
@@ -124,7 +128,8 @@ final class Totals {
     /** Each record's value is a JSON array with the text of each column. */
     void save(RecordBuffer topic) {
         StringJoiner texts = new StringJoiner(", ");
-        for (DuckSession.Column column : columns) texts.add("CAST(" + column.name() + " AS VARCHAR)");
+        // DuckDB would read the text of an array of JSON back in another notation.
+        for (DuckSession.Column column : columns) texts.add("CAST(pg_json_as_text(" + column.name() + ") AS VARCHAR)");
         duck.query(
                 "SELECT __id, CAST(to_json([" + texts + "]) AS VARCHAR) FROM " + TABLE + " WHERE __unsaved",
                 row -> topic.add(

@@ -19,15 +19,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Follows each column reference through subqueries to its topic's field, for three things that DuckDB cannot know: which of several
  * fields that differ only in case is meant, which values are JSON numbers, whose arithmetic must not depend on their column's type, and which
- * are {@code jsonb}.
+ * are {@code jsonb}. It also calls the other rewrites that need to know where a value comes from.
  */
 final class ColumnNames {
+    /** PostgreSQL has only the first two. */
+    static final List<String> JSON_EACH_COLUMNS =
+            List.of("key", "value", "type", "atom", "id", "parent", "fullkey", "path");
+
     /** The functions whose result is a JSON number if an argument is one. */
     private static final Set<String> ARITHMETIC = Set.of(
             "+",
@@ -127,6 +133,13 @@ final class ColumnNames {
     private final JsonArithmetic arithmetic;
     private final JsonbValues jsonb;
     private final JsonbClauses clauses;
+    private final Origins origins = new Origins();
+    private final QuotedLiterals quoted;
+    private final PaddedTexts padded;
+    private final NestedArrays arrays;
+    private final JoinStars stars;
+    private final WholeRows rows;
+    private final TableColumns tableColumns;
     private final Rules rules;
     /** The right sides of USING, which a star leaves out. */
     private final Set<Column> merged = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
@@ -136,13 +149,25 @@ final class ColumnNames {
 
     /**
      * @param keepsFractions false divides a column of whole numbers as integers
-     * @param computesDecimals false leaves other arithmetic to the column's type
+     * @param isLegacy true keeps the dialect of 0.3.0, which leaves other arithmetic to the column's type
+     * @param hasWideJsonEach whether {@code json_each} has DuckDB's columns besides PostgreSQL's two
      * @param exactNames these find only a field of the same case
      */
-    record Rules(boolean keepsFractions, boolean computesDecimals, boolean isLive, Set<String> exactNames) {}
+    record Rules(
+            boolean keepsFractions,
+            boolean isLegacy,
+            boolean hasWideJsonEach,
+            boolean isLive,
+            Set<String> exactNames) {}
 
-    private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics, Rules rules) {
+    private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics, Rules rules, Consumer<String> notices) {
         arithmetic = new JsonArithmetic(duck);
+        quoted = new QuotedLiterals(duck, arithmetic);
+        padded = new PaddedTexts(duck, origins, notices);
+        arrays = new NestedArrays(duck, origins);
+        stars = new JoinStars(duck, notices);
+        rows = new WholeRows(duck, notices);
+        tableColumns = new TableColumns(duck);
         jsonb = new JsonbValues(duck);
         clauses = new JsonbClauses(duck, jsonb, rules.isLive());
         this.rules = rules;
@@ -155,18 +180,34 @@ final class ColumnNames {
      *
      * @param topics by the identity of their {@link TableReference#node}, which is not yet replaced
      */
-    static Findings resolve(DuckSession duck, ObjectNode query, Map<JsonNode, TopicTable> topics, Rules rules) {
-        ColumnNames names = new ColumnNames(duck, topics, rules);
-        if (!topics.isEmpty()
-                || Trees.any(
-                        query,
-                        node -> Trees.functionName(node).matches("//?|div|avg|round|.*_cont")
-                                || JsonbValues.makesJsonb(node))) names.query(query, List.of(), Map.of());
-        return new Findings(names.hasDivision, names.arithmetic.mayBeBinary(), names.arithmetic.hasUntypedQuotient());
+    static Findings resolve(
+            DuckSession duck,
+            ObjectNode query,
+            Map<JsonNode, TopicTable> topics,
+            Rules rules,
+            Consumer<String> notices) {
+        ColumnNames names = new ColumnNames(duck, topics, rules, notices);
+        List<Column> result = names.query(query, List.of(), Map.of());
+        if (rules.isLive())
+            result.forEach(column -> names.padded.leaveUnpadded(column.jsonb().sources()));
+        names.arrays.checkSubscripts();
+        if (!rules.isLegacy()) QuotedLiterals.checkCounts(query);
+        return new Findings(
+                names.hasDivision,
+                names.arithmetic.mayBeBinary(),
+                names.arithmetic.hasUntypedQuotient(),
+                names.tableColumns,
+                plan -> names.padded.padResult(plan, result));
     }
 
-    /** Whether the query divides a JSON number, {@link JsonArithmetic#mayBeBinary} and {@link JsonArithmetic#hasUntypedQuotient}. */
-    record Findings(boolean hasDivision, boolean mayBeBinary, boolean hasUntypedQuotient) {}
+    /** Whether the query divides a JSON number, {@link JsonArithmetic#mayBeBinary} and {@link JsonArithmetic#hasUntypedQuotient}, and the
+     * rewrites that must wait until the topics are replaced. */
+    record Findings(
+            boolean hasDivision,
+            boolean mayBeBinary,
+            boolean hasUntypedQuotient,
+            TableColumns tableColumns,
+            UnaryOperator<Plan> padding) {}
 
     private Column valueOf(JsonNode expression, String name) {
         return new Column(
@@ -216,9 +257,21 @@ final class ColumnNames {
         for (int i = 0; i < columns.size(); i++) {
             List<JsonNode> cells = new ArrayList<>();
             for (JsonNode row : rows) if (row.has(i)) cells.add(row.get(i));
-            columns.set(i, columns.get(i).with(new Value(jsonb.unify(cells), cells)));
+            columns.set(i, withTypedLiterals(columns.get(i).with(new Value(jsonb.unify(cells), cells))));
         }
         return columns;
+    }
+
+    /** Gives the quoted literals in a column of a set operation or of VALUES the type of its other values. */
+    private Column withTypedLiterals(Column column) {
+        List<JsonNode> values = column.jsonb().sources();
+        if (rules.isLegacy()) return column;
+        padded.trimLiterals(values);
+        quoted.castToTypeOf(origins.of(values), values);
+        if (!quoted.unify(values)) return column;
+        Representation common = values.stream().map(arithmetic::of).reduce(Representation.UNTYPED, Representation::and);
+        return new Column(column.table(), column.name(), column.column(), column.isJsonNumber(), common)
+                .with(column.jsonb());
     }
 
     /** Returns the result's columns. @param outer the columns of the enclosing queries, nearest first */
@@ -230,11 +283,17 @@ final class ColumnNames {
                     renamed(query(cte.at("/value/query/node"), outer, ctes), "", cte.at("/value/aliases")));
         if (!query.has("select_list")) return union(query, outer, ctes);
         List<Column> from = from(query.path("from_table"), outer, ctes);
+        if (!rules.isLegacy()) stars.expand((ObjectNode) query);
         List<Column> result = new ArrayList<>();
         List<List<Column>> scopes = within(from, within(result, outer));
         for (JsonNode item : query.path("select_list")) {
-            String alias = item.path("alias").asText();
             Optional<Column> source = find(item, scopes);
+            // A row would lose its name when it is rewritten.
+            if (source.isEmpty()
+                    && item.path("alias").asText().isEmpty()
+                    && !WholeRows.fields(item, scopes).isEmpty())
+                ((ObjectNode) item).put("alias", Trees.columnPath(item).get(0));
+            String alias = item.path("alias").asText();
             expression(item, scopes, ctes);
             if (Trees.is(item, "STAR")) result.addAll(star(item, from));
             else
@@ -254,7 +313,8 @@ final class ColumnNames {
     /** In ORDER BY and DISTINCT ON, a result column comes first only for a name that stands alone. */
     private void modifier(
             JsonNode node, List<Column> result, List<List<Column>> scopes, Map<String, List<Column>> ctes) {
-        if (node.has("class")) expression(node, Trees.is(node, "COLUMN_REF") ? within(result, scopes) : scopes, ctes);
+        if (node.has("class"))
+            expression(node, find(node, List.of(result)).isPresent() ? within(result, scopes) : scopes, ctes);
         else for (JsonNode child : node) modifier(child, result, scopes, ctes);
     }
 
@@ -292,6 +352,7 @@ final class ColumnNames {
                                 "",
                                 query.path("aliases")));
         }
+        result.replaceAll(this::withTypedLiterals);
         clauses.setOperation((ObjectNode) query, result);
         return result;
     }
@@ -302,6 +363,7 @@ final class ColumnNames {
             columns.addAll(from(table.path("left"), outer, ctes));
             List<Column> right = from(table.path("right"), within(List.copyOf(columns), outer), ctes);
             joinByName(table, columns, right);
+            rows.addJoin(table, columns, right);
             columns.addAll(right);
             expression(table.path("condition"), within(columns, outer), ctes);
             return columns;
@@ -309,8 +371,9 @@ final class ColumnNames {
         String alias = table.path("alias").asText();
         String name = table.path("table_name").asText();
         TopicTable topic = topics.get(table);
+        if (topic == null && table.has("function")) name = Trees.functionName(table.path("function"));
         if (topic != null) {
-            name = topic.topic().substring(topic.topic().lastIndexOf('.') + 1);
+            if (name.isEmpty()) name = topic.topic().substring(topic.topic().lastIndexOf('.') + 1);
             for (RecordColumn column : RecordColumn.values())
                 if (column != RecordColumn.TOMBSTONE)
                     columns.add(new Column(
@@ -320,7 +383,7 @@ final class ColumnNames {
                             false,
                             column == RecordColumn.PARTITION || column == RecordColumn.OFFSET
                                     ? Representation.EXACT
-                                    : Representation.OTHER));
+                                    : column == RecordColumn.TIMESTAMP ? Representation.OTHER : Representation.TEXT));
             int at = 0;
             for (TopicTable.Field field : topic.fields())
                 columns.add(
@@ -342,15 +405,19 @@ final class ColumnNames {
             expression(table.path("function"), outer, ctes);
             Column element = valueOf(table.path("function"), "unnest")
                     .with(new Value(jsonb.of(table.path("function")), List.of()));
-            return renamed(List.of(element), alias, table.path("column_name_alias"));
-        } else if (Trees.functionName(table.path("function")).matches(".*json_(each|tree)"))
-            columns = Stream.of("key", "value", "type", "atom", "id", "parent", "fullkey", "path")
+            return named(table, alias.isEmpty() ? name : alias, List.of(element));
+        } else if (Trees.functionName(table.path("function")).equals(TreeDialect.JSON_EACH)) {
+            expression(table.at("/function/children"), outer, ctes);
+            if (alias.isEmpty()) ((ObjectNode) table).put("alias", "json_each");
+            return named(table, table.path("alias").asText(), jsonEach(table));
+        } else if (Trees.functionName(table.path("function")).matches("json_(each|tree)"))
+            columns = JSON_EACH_COLUMNS.stream()
                     .map(column -> Column.unknown("", column))
                     .toList();
         else if (table.has("function"))
             columns = List.of(Column.unknown("", Trees.functionName(table.path("function"))));
         else columns = ctes.getOrDefault(name.toLowerCase(Locale.ROOT), List.of());
-        columns = renamed(columns, alias.isEmpty() ? name : alias, table.path("column_name_alias"));
+        columns = named(table, alias.isEmpty() ? name : alias, columns);
         int argument = 0;
         // A window's first argument is its topic.
         for (JsonNode child : table.at("/function/children"))
@@ -358,6 +425,41 @@ final class ColumnNames {
                 expression(child, topic == null ? outer : within(columns, outer), ctes);
         // The keys of a session follow its topic, time and gap.
         for (int key = 3; key < argument; key++) jsonb.sortBy(table.at("/function/children/" + key));
+        return columns;
+    }
+
+    /** Chooses the columns of {@code json_each}, and returns them. */
+    private List<Column> jsonEach(JsonNode table) {
+        int ordinality = table.path("with_ordinality").asText().equals("WITH_ORDINALITY") ? 1 : 0;
+        boolean isWide =
+                rules.hasWideJsonEach() || table.path("column_name_alias").size() > 2 + ordinality;
+        if (!isWide)
+            TreeDialect.call(
+                    (ObjectNode) table.path("function"), ordinality == 1 ? "pg_json_numbered_pairs" : "pg_json_pairs");
+        // DuckDB does not number the rows of a macro.
+        else if (ordinality == 1) TreeDialect.call((ObjectNode) table.path("function"), "json_each");
+        List<Column> columns = new ArrayList<>();
+        for (String name : isWide ? JSON_EACH_COLUMNS : JSON_EACH_COLUMNS.subList(0, 2))
+            columns.add(Column.unknown("", name));
+        columns.set(
+                1,
+                new Column("", "value", "value", false, Representation.TEXT)
+                        .with(new Value(jsonb.of(table.at("/function/children/0")), List.of())));
+        return columns;
+    }
+
+    /** Returns the columns of a table in FROM under their aliases. */
+    private List<Column> named(JsonNode table, String name, List<Column> own) {
+        List<Column> columns = renamed(own, name, table.path("column_name_alias"));
+        stars.add(table, name, columns);
+        // A live query replaces its topics several times.
+        if (topics.containsKey(table) ? !rules.isLive() : table.has("function"))
+            columns.replaceAll(column -> {
+                JsonNode source = tableColumns.add(table, column.column());
+                assign(source, column);
+                jsonb.set(source, column.jsonb().kind());
+                return column.with(jsonb.valueOf(source));
+            });
         return columns;
     }
 
@@ -409,15 +511,36 @@ final class ColumnNames {
         if (column.map(Column::isJsonNumber).orElse(false)
                 || operands(node).stream().anyMatch(jsonNumbers::contains)) jsonNumbers.add(node);
         column.ifPresent(found -> assign(node, found));
+        column.ifPresent(found -> origins.add(node, found));
+        if (node.path("subquery_type").asText().equals("SCALAR"))
+            subqueries.getOrDefault(node.at("/subquery/node"), List.of()).forEach(found -> origins.add(node, found));
+        if (!rules.isLegacy()) {
+            if (column.isEmpty()) followWholeRow(expression, scopes);
+            rows.rewriteTest(expression);
+            if (Trees.operands(node).stream().allMatch(operand -> jsonb.of(operand) == Kind.OTHER))
+                quoted.rewrite(node);
+            padded.rewrite(node);
+            arrays.rewrite(node);
+        }
         followArrays(node);
         followJsonb(expression, column, scopes);
-        if (rules.computesDecimals()) arithmetic.rewrite(expression);
+        if (!rules.isLegacy()) arithmetic.rewrite(expression);
         if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node))) {
             hasDivision = true;
             if (rules.keepsFractions()) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
         }
         if (List.of(TreeDialect.TEXT, TreeDialect.OUTPUT).contains(Trees.functionName(node))
                 && jsonNumbers.contains(node.at("/children/0"))) expression.put("function_name", "pg_json_number_text");
+    }
+
+    /** Handles the name of a table as a value, which is a row of its columns. */
+    private void followWholeRow(ObjectNode node, List<List<Column>> scopes) {
+        List<Column> fields = WholeRows.fields(node, scopes);
+        if (!fields.isEmpty()) rows.rewriteRow(node, fields);
+        for (Column field : fields) {
+            padded.leaveUnpadded(field.jsonb().sources());
+            if (field.jsonb().kind() != Kind.OTHER) jsonb.set(node, Kind.NESTED);
+        }
     }
 
     /** Refuses a quoted name that has found a field of another case. */
@@ -445,8 +568,7 @@ final class ColumnNames {
         if (node.path("subquery_type").asText().equals("ANY"))
             clauses.compareWithSubquery(node, subqueries.getOrDefault(node.at("/subquery/node"), List.of()));
         jsonb.rewrite(node);
-        if (node.path("distinct").asBoolean())
-            node.path("children").forEach(argument -> clauses.match(jsonb.valueOf(argument)));
+        if (node.has("function_name")) clauses.call(node);
     }
 
     /** The parts from which an expression takes its type. */
@@ -480,6 +602,8 @@ final class ColumnNames {
                             .filter(column -> column.column().equalsIgnoreCase(name))
                             .findFirst());
             if (found.isPresent()) return found;
+            // The name of a table hides that of a result column.
+            if (!WholeRows.fields(reference, List.of(scope)).isEmpty()) break;
         }
         return Optional.empty();
     }

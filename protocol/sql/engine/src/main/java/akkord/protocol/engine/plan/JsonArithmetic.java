@@ -19,6 +19,8 @@ public final class JsonArithmetic {
 
     /** How DuckDB holds a value. A result has the last of its operands' representations, in this order. */
     enum Representation {
+        /** NULL or a quoted number, which takes the type of a number beside it, and is otherwise a text. */
+        UNTYPED,
         /** An integer, or a decimal whose scale no record decides. */
         EXACT,
         /** As {@link #EXACT}, and known to be a decimal. */
@@ -29,6 +31,8 @@ public final class JsonArithmetic {
         JSON_DOUBLE,
         /** A double that holds a quotient or an average which is numeric in PostgreSQL. */
         QUOTIENT,
+        /** A text or a {@code json} value. */
+        TEXT,
         /** A floating-point number in any case, such as a quotient of JSON numbers, or not known to be a number. */
         OTHER,
         /** Known to be a floating-point number in PostgreSQL too. */
@@ -39,6 +43,7 @@ public final class JsonArithmetic {
                 case INTEGER -> field.isInferred() ? JSON_EXACT : EXACT;
                 case DECIMAL -> field.isInferred() ? JSON_DECIMAL : NUMERIC;
                 case DOUBLE -> field.isInferred() ? JSON_DOUBLE : FLOAT;
+                case TEXT, JSON -> TEXT;
                 default -> OTHER;
             };
         }
@@ -48,7 +53,11 @@ public final class JsonArithmetic {
         }
 
         boolean isLeftToDuckDb() {
-            return this == OTHER || this == FLOAT;
+            return this == TEXT || this == OTHER || this == FLOAT;
+        }
+
+        boolean isText() {
+            return this == TEXT || this == UNTYPED;
         }
 
         boolean isNumeric() {
@@ -65,6 +74,7 @@ public final class JsonArithmetic {
     private static final String DIV = "pg_decimal_div";
     private static final String CHECKED_DOUBLE = "pg_decimal_checked_double";
     private static final String WHOLE = "pg_decimal_whole";
+    private static final String FRACTIONAL = "pg_decimal_fractional";
     private static final String DIGITS = "pg_decimal_digits";
     private static final String WIDENED = "pg_decimal_widened";
     private static final String NEAREST_DOUBLE = "pg_decimal_double";
@@ -77,6 +87,9 @@ public final class JsonArithmetic {
             Pattern.compile(OPERATIONS.pattern() + "|//?|pg_whole|(list_|array_)?(sum|avg|product|aggr|aggregate)");
     private static final Pattern GIVES_INTEGER =
             Pattern.compile("count|count_star|row_number|rank|dense_rank|sign|div|pg_int4");
+    private static final Pattern GIVES_TEXT =
+            Pattern.compile("(pg_|postgres_)?(json_(member|extract|unquoted|value).*|[lrb]?trim|lower|upper|left|right"
+                    + "|substr.*|split_part.*|replace|regexp_(replace|extract)|concat.*|\\|\\|)");
     private static final Pattern TYPED_BY_FIRST = Pattern.compile("abs|floor|ceil|ceiling|nullif|min|max|sum|lag|lead"
             + "|first|last|(first|last|nth|any)_value|arg_(min|max)|(min|max)_by|pg_addend|pg_numeric|pg_whole");
     private static final Pattern TAKES_DOUBLES =
@@ -99,7 +112,7 @@ public final class JsonArithmetic {
         for (ObjectNode call : Trees.all(query, node -> Trees.is(node, "FUNCTION"))) {
             String macro = Trees.functionName(call);
             if (DecimalSums.isRewritten(call)) Trees.replace(call, DecimalSums.original(call));
-            else if (Set.of(WHOLE, DIGITS, WIDENED, NEAREST_DOUBLE, CHECKED_DOUBLE)
+            else if (Set.of(WHOLE, FRACTIONAL, DIGITS, WIDENED, NEAREST_DOUBLE, CHECKED_DOUBLE)
                     .contains(macro)) Trees.replace(call, (ObjectNode) call.at("/children/0"));
             else if (Set.of(OPERATION, REMAINDER, DIV).contains(macro)) {
                 String function = Trees.literal(call.at("/children/2")).orElse("");
@@ -155,6 +168,13 @@ public final class JsonArithmetic {
         }
     }
 
+    /** Gives a number a type with digits after the point, since DuckDB casts a text to the type of the number that it is compared with. */
+    void allowFraction(JsonNode number) {
+        if (of(number) == Representation.EXACT
+                || of(number) == Representation.JSON_EXACT
+                || of(number) == Representation.NUMERIC) TreeDialect.wrap(duck, (ObjectNode) number, FRACTIONAL);
+    }
+
     /** DuckDB would cut a value between two decimals to their scale. */
     private void interpolateAsDoubles(JsonNode value) {
         if (of(value) == Representation.NUMERIC || of(value) == Representation.JSON_DECIMAL)
@@ -162,6 +182,10 @@ public final class JsonArithmetic {
     }
 
     private void rewriteDivision(ObjectNode call, boolean isDiv) {
+        // In PostgreSQL these functions turn an integer into a number whose quotient has a fraction.
+        for (JsonNode operand : call.path("children"))
+            if (of(operand) == Representation.EXACT
+                    && Trees.functionName(operand).matches("round|trunc|sign")) set(operand, Representation.NUMERIC);
         Representation operands = of(call.at("/children/0")).and(of(call.at("/children/1")));
         if (operands == Representation.EXACT || operands.isLeftToDuckDb()) hasUntypedQuotient = true;
         else if (isDiv || operands.isNumeric()) {
@@ -259,9 +283,12 @@ public final class JsonArithmetic {
             return Representation.NUMERIC;
         if (isExact(node.at("/cast_type/id").asText())
                 || isExact(node.at("/value/type/id").asText())
-                || node.at("/value/is_null").asBoolean()
-                || Trees.literal(node).orElse("").matches("-?\\d{1,38}(\\.\\d{1,38})?")
                 || GIVES_INTEGER.matcher(function).matches()) return Representation.EXACT;
+        if (Trees.literal(node).orElse("").matches("-?\\d{1,38}(\\.\\d{1,38})?")
+                || node.at("/value/is_null").asBoolean()) return Representation.UNTYPED;
+        if (Trees.isString(node)
+                || node.at("/cast_type/id").asText().equals("VARCHAR")
+                || GIVES_TEXT.matcher(function).matches()) return Representation.TEXT;
         if (node.path("subquery_type").asText().equals("SCALAR")) return of(node.at("/subquery/node"));
         if (TYPED_BY_FIRST.matcher(function).matches()) return of(node.at("/children/0"));
         List<JsonNode> operands = alternatives(node);

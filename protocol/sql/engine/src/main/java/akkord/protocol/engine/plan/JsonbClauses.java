@@ -8,6 +8,8 @@ import akkord.protocol.engine.plan.ColumnNames.Column;
 import akkord.protocol.engine.plan.JsonbValues.Kind;
 import akkord.protocol.engine.plan.JsonbValues.Value;
 import akkord.protocol.sql.Lexer;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
@@ -45,7 +47,9 @@ final class JsonbClauses {
         for (ObjectNode key : sortKeys(select)) {
             Optional<Column> named = named(key, result);
             if (named.isPresent() && named.get().jsonb().kind() != Kind.OTHER) {
-                Trees.replace(key, expressionOf(named.get(), from));
+                key.removeAll()
+                        .<ObjectNode>setAll(expressionOf(named.get(), from))
+                        .put("alias", "");
                 values.set(key, named.get().jsonb().kind());
             }
             values.sortBy(key);
@@ -107,6 +111,42 @@ final class JsonbClauses {
         query.set("modifiers", modifiers);
     }
 
+    /** Rewrites the DISTINCT, PARTITION BY and ORDER BY of an aggregate or a window function. */
+    void call(ObjectNode call) {
+        String function = Trees.functionName(call);
+        List<JsonNode> keys = new ArrayList<>();
+        for (JsonNode orders : List.of(call.path("orders"), call.path("arg_orders"), call.at("/order_bys/orders")))
+            orders.forEach(order -> keys.add(order.path("expression")));
+        call.path("partitions").forEach(keys::add);
+        JsonNode argument = call.at("/children/0");
+        JsonNode sorted = call.at("/order_bys/orders/0/expression");
+        boolean isDistinct = call.path("distinct").asBoolean();
+        if (values.of(sorted) != Kind.OTHER
+                && call.path("children").size() == (function.equals("mode") ? 0 : 1)
+                && function.matches("mode|(quantile|percentile)_disc")) {
+            if (function.equals("mode")) match(values.valueOf(sorted));
+            boolean givesArray =
+                    Trees.any(argument, part -> Trees.operation(part).matches("list_value|ARRAY_CONSTRUCTOR"));
+            values.set(call, givesArray ? values.of(sorted).inArray() : values.of(sorted));
+            sortPairs(call, List.of(sorted), givesArray);
+        } else if (isDistinct && values.of(sorted) != Kind.OTHER && Trees.isSame(argument, sorted)) {
+            match(new Value(values.of(sorted), List.of(argument, sorted)));
+            if (function.matches("array_agg|list")) sortPairs(call, List.of(argument, sorted), true);
+        } else {
+            keys.forEach(values::sortBy);
+            if (function.matches("min|max") && values.of(argument) == Kind.ARRAY)
+                sortPairs(call, List.of(argument), false);
+            else if (isDistinct && function.equals("count")) values.sortBy(argument);
+            else if (isDistinct) call.path("children").forEach(each -> match(values.valueOf(each)));
+        }
+    }
+
+    /** Lets a function that returns the values that it sorts work on pairs of a sort key and a value. */
+    private void sortPairs(ObjectNode call, List<JsonNode> inputs, boolean givesArray) {
+        inputs.forEach(input -> TreeDialect.wrap(duck, (ObjectNode) input, "pg_nested_pair"));
+        TreeDialect.wrap(duck, call, givesArray ? "pg_pair_values" : "pg_pair_value");
+    }
+
     /** Rewrites {@code value IN (SELECT ...)}, and comparisons with ANY and ALL. */
     void compareWithSubquery(JsonNode comparison, List<Column> columns) {
         JsonNode left = comparison.path("child");
@@ -140,18 +180,21 @@ final class JsonbClauses {
     /** Prepares values that DuckDB will compare by their text. */
     void match(Value column) {
         if (column.kind() == Kind.OTHER) return;
-        JsonbValues.requireSingle(column.kind());
         if (column.sources().isEmpty())
-            throw JsonbValues.refusal(
-                    "a table's jsonb column cannot be matched through *, USING or NATURAL",
-                    "name the columns, or join with ON");
+            throw new SqlFailure(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "this column cannot be matched as jsonb through *, USING or NATURAL; name the columns, or join with ON");
+        boolean isSingle = column.kind() == Kind.JSONB;
         places++;
         for (JsonNode source : column.sources()) {
             keepName(source);
-            TreeDialect.wrap(duck, (ObjectNode) source, isLive ? "jsonb_trim_scale" : "pg_jsonb_key");
             if (!isLive)
-                source.withArrayProperty("children")
-                        .add(duck.parseExpression(Lexer.quoteString(check.get() + "/" + places)));
+                TreeDialect.wrap(
+                        duck,
+                        (ObjectNode) source,
+                        isSingle ? "pg_jsonb_key" : "pg_nested_key",
+                        Lexer.quoteString(check.get() + "/" + places));
+            else TreeDialect.wrap(duck, (ObjectNode) source, isSingle ? "jsonb_trim_scale" : "pg_nested_trim_scale");
         }
     }
 
@@ -172,15 +215,11 @@ final class JsonbClauses {
 
     /** Returns an expression for a column of the result that is valid inside a call in ORDER BY. */
     private ObjectNode expressionOf(Column column, List<Column> from) {
-        if (from.contains(column))
-            return duck.parseExpression((column.table().isEmpty() ? "" : Lexer.quoteName(column.table()) + ".")
-                    + Lexer.quoteName(column.column()));
         List<JsonNode> sources = column.jsonb().sources();
-        if (sources.size() != 1 || Trees.any(sources.get(0), Trees::isQuery))
-            throw JsonbValues.refusal(
-                    "ORDER BY cannot name a jsonb column that has a subquery",
-                    "repeat its expression, or sort in an outer SELECT");
-        return (ObjectNode) sources.get(0);
+        if (!from.contains(column) && sources.size() == 1 && items.contains(sources.get(0)))
+            return (ObjectNode) Trees.copy(sources.get(0));
+        return duck.parseExpression((column.table().isEmpty() ? "" : Lexer.quoteName(column.table()) + ".")
+                + Lexer.quoteName(column.column()));
     }
 
     /** Returns the expressions of ORDER BY and DISTINCT ON. */

@@ -5,11 +5,8 @@ import akkord.protocol.engine.dialect.TokenDialect;
 import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
-import akkord.protocol.sql.SqlFailure;
-import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,15 +21,19 @@ final class JsonbValues {
         OTHER,
         JSONB,
         ARRAY,
-        /** A row or a deeper array with a {@code jsonb} value. */
+        /** A row or a deeper array with a {@code jsonb} value, or a part of one. */
         NESTED;
+
+        Kind inArray() {
+            return this == JSONB ? ARRAY : NESTED;
+        }
 
         Kind and(Kind other) {
             return compareTo(other) < 0 ? other : this;
         }
     }
 
-    /** @param sources the expressions that compute a column's values; none for the column of a table */
+    /** @param sources the expressions that compute a column's values; none if they are not known */
     record Value(Kind kind, List<JsonNode> sources) {
         static final Value OTHER = new Value(Kind.OTHER, List.of());
 
@@ -50,12 +51,12 @@ final class JsonbValues {
     private static final String SORT_KEY = "pg_jsonb_sort_key";
 
     private static final Pattern TYPED_BY_FIRST =
-            Pattern.compile("pg_json_member|jsonb?_array_elements|pg_elements|ARRAY_SLICE"
+            Pattern.compile("pg_json_member|jsonb?_array_elements|pg_elements|ARRAY_SLICE|STRUCT_EXTRACT"
                     + "|min|max|first|last|(first|last|nth|any)_value|arg_(min|max)|(min|max)_by");
     private static final Pattern MAKES_ARRAY =
             Pattern.compile("list_value|ARRAY_CONSTRUCTOR|array_agg|list|pg_json_array_elements");
     private static final Pattern LISTS_FIELDS = Pattern.compile("row|list_value|ARRAY_CONSTRUCTOR");
-    private static final Pattern REFUSED = Pattern.compile("pg_contain(s|ed)|&&|array_(positions?|remove|replace)");
+    private static final Pattern SEARCHES = Pattern.compile("pg_contain(s|ed)|&&|array_position");
 
     private final DuckSession duck;
     private final Map<JsonNode, Kind> kinds = new IdentityHashMap<>();
@@ -87,12 +88,7 @@ final class JsonbValues {
         String operation = Trees.operation(node);
         if (makesJsonb(node)) set(node, operation.equals(JsonbDialect.ARRAY) ? Kind.ARRAY : Kind.JSONB);
         if (kinds.isEmpty() || kinds.containsKey(node)) return;
-        List<JsonNode> operands = new ArrayList<>();
-        node.path("children").forEach(operands::add);
-        for (String name : List.of("left", "right", "input", "lower", "upper", "else_expr", "default_expr"))
-            if (node.hasNonNull(name)) operands.add(node.get(name));
-        node.path("case_checks").forEach(check -> operands.add(check.path("then_expr")));
-        rewriteOrders(node, operation);
+        List<JsonNode> operands = Trees.operands(node);
         if (node.path("subquery_type").asText().equals("SCALAR")) set(node, of(node.at("/subquery/node")));
         else if (Trees.is(node, "CAST")) rewriteCast(node);
         else if (operation.equals("||") || operation.equals("pg_concatenate")) concatenate(node, operands);
@@ -102,17 +98,13 @@ final class JsonbValues {
     /** Returns the kind of the result. */
     private Kind rewriteOperation(ObjectNode node, String operation, List<JsonNode> operands) {
         Kind first = of(operands.get(0));
-        if (REFUSED.matcher(operation).matches())
-            throw refusal(
-                    "jsonb cannot be tested for containment, or sought in an array",
-                    "compare its members with -> and =, or write = ANY (array)");
-        if (operation.startsWith("COMPARE_")
-                || (operation.equals("count") && node.path("distinct").asBoolean())) compare(operands);
+        if (SEARCHES.matcher(operation).matches()) search(node, operation, operands);
+        else if (operation.startsWith("COMPARE_")) compare(operands);
         else if (operation.startsWith("pg_json_member")
                 && !Trees.functionName(operands.get(1)).equals(TokenDialect.PATH_STEP)
                 && !operands.get(1).at("/value/value").isTextual()) wrap(operands.get(0), "pg_jsonb_indexed");
         if (TYPED_BY_FIRST.matcher(operation).matches()) return first;
-        if (MAKES_ARRAY.matcher(operation).matches()) return unify(operands) == Kind.JSONB ? Kind.ARRAY : Kind.NESTED;
+        if (MAKES_ARRAY.matcher(operation).matches()) return unify(operands).inArray();
         return switch (operation) {
             case "CASE_EXPR", "OPERATOR_COALESCE" -> unify(operands);
             case "lag", "lead" ->
@@ -120,10 +112,10 @@ final class JsonbValues {
                                 operands.stream().limit(1), operands.stream().skip(2))
                         .toList());
             case "nullif", "greatest", "least" -> {
-                requireSingle(unify(operands));
+                Kind common = unify(operands);
                 TreeDialect.call(node, "list_value");
                 wrap(node, "pg_jsonb_" + operation);
-                yield Kind.JSONB;
+                yield common;
             }
             case "ARRAY_EXTRACT", "unnest" -> {
                 if (first == Kind.JSONB && operands.size() == 2) subscript(node, operands.get(0), operands.get(1));
@@ -138,19 +130,16 @@ final class JsonbValues {
         };
     }
 
-    /** Rewrites the PARTITION BY and ORDER BY of a window function or an aggregate. */
-    private void rewriteOrders(JsonNode call, String function) {
-        call.path("partitions").forEach(this::sortBy);
-        for (JsonNode orders : List.of(call.path("orders"), call.path("arg_orders"), call.at("/order_bys/orders")))
-            for (JsonNode order : orders) {
-                JsonNode key = order.path("expression");
-                if (of(key) != Kind.OTHER
-                        && (function.matches("mode|(quantile|percentile)_disc")
-                                || call.path("distinct").asBoolean()))
-                    throw refusal(
-                            function + " cannot sort jsonb values in this form", "group and sort them in a subquery");
-                sortBy(key);
-            }
+    /** Rewrites a test for containment, or a search in an array. */
+    private void search(ObjectNode call, String operation, List<JsonNode> operands) {
+        if (widest(operands) == Kind.JSONB && operation.startsWith("pg_"))
+            TreeDialect.call(call, operation.replace("pg_", "pg_jsonb_"));
+        else if (!operation.equals("array_position")) replaceByKeys(operands);
+        else if (widest(operands) == Kind.NESTED) operands.forEach(this::sortBy);
+        else if (operands.size() > 1) {
+            wrap(operands.get(0), SORT_KEY + "s");
+            wrap(operands.get(1), SORT_KEY);
+        }
     }
 
     /** PostgreSQL casts the decimal that is written, and DuckDB would cast a double. */
@@ -202,18 +191,38 @@ final class JsonbValues {
         if (widest(operands) == Kind.OTHER) return;
         int fields = operands.get(0).path("children").size();
         if (operands.stream()
-                .allMatch(row -> LISTS_FIELDS.matcher(Trees.operation(row)).matches()
+                .allMatch(row -> Trees.functionName(row).equals("row")
                         && row.path("children").size() == fields))
             for (int i = 0; i < fields; i++) {
                 String field = "/children/" + i;
                 compare(operands.stream().map(row -> row.at(field)).toList());
             }
-        else if (widest(operands) == Kind.ARRAY) operands.forEach(array -> wrap(array, SORT_KEY + "s"));
-        else {
-            requireSingle(widest(operands));
-            operands.forEach(operand -> wrap(operand, SORT_KEY));
-        }
+        else replaceByKeys(operands);
         operands.forEach(kinds::remove);
+    }
+
+    private void replaceByKeys(List<JsonNode> operands) {
+        Kind common = widest(operands);
+        if (common == Kind.NESTED) typeLiterals(operands);
+        for (JsonNode operand : operands)
+            wrap(
+                    operand,
+                    common == Kind.NESTED ? "pg_nested_sort_key" : common == Kind.ARRAY ? SORT_KEY + "s" : SORT_KEY);
+    }
+
+    /** Gives the operands that have quoted literals the type of a nested operand, which tells the literals that are {@code jsonb}. */
+    private void typeLiterals(List<JsonNode> operands) {
+        JsonNode nested = operands.stream()
+                .filter(operand -> of(operand) == Kind.NESTED)
+                .findFirst()
+                .orElseThrow();
+        for (JsonNode operand : operands)
+            if (of(operand) == Kind.OTHER
+                    && (Trees.isString(operand)
+                            || LISTS_FIELDS.matcher(Trees.operation(operand)).matches())) {
+                wrap(operand, "cast_to_type");
+                operand.withArrayProperty("children").add(Trees.copy(nested));
+            }
     }
 
     /** Converts the values that share a column or a result with a {@code jsonb} value, and returns their common kind. */
@@ -233,16 +242,5 @@ final class JsonbValues {
 
     private void wrap(JsonNode value, String macro) {
         TreeDialect.wrap(duck, (ObjectNode) value, macro);
-    }
-
-    static void requireSingle(Kind kind) {
-        if (kind != Kind.JSONB)
-            throw refusal(
-                    "an array or a row with jsonb values cannot be compared or grouped here",
-                    "write to_jsonb(value), or name its parts");
-    }
-
-    static SqlFailure refusal(String problem, String advice) {
-        return new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, problem + "; " + advice);
     }
 }

@@ -2,6 +2,7 @@ package akkord.protocol.engine.plan;
 
 import akkord.protocol.engine.catalog.Catalog;
 import akkord.protocol.engine.dialect.ErrorDialect;
+import akkord.protocol.engine.dialect.RareForms;
 import akkord.protocol.engine.dialect.Shorthands;
 import akkord.protocol.engine.dialect.TokenDialect;
 import akkord.protocol.engine.dialect.TreeDialect;
@@ -30,6 +31,7 @@ import com.google.common.collect.Sets;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,10 +53,16 @@ public final class Planner {
     private final boolean isLegacy;
 
     private final boolean isLive;
+    private final boolean writesRecords;
     /** The names that the statement and its views have in quotes, and those without. */
     private final Set<String> quotedNames = new HashSet<>();
 
     private final Set<String> bareNames = new HashSet<>();
+    /** The notices about differences from PostgreSQL that the rewrites have found. */
+    private final Set<String> differences = new LinkedHashSet<>();
+
+    private boolean needsWideJsonEach;
+    private boolean mayMisreadLiterals;
     private boolean needsIntegers;
     private boolean checksLiterals;
     private boolean hasDivision;
@@ -72,11 +80,12 @@ public final class Planner {
         views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint());
         definedView = statement.getDefinesView();
         isLive = statement.hasLive();
+        writesRecords = statement.hasTarget();
         isLegacy = statement.hasTarget()
                 ? statement.getTarget().getKeepsOldResults()
                         || statement.getTarget().getHasLegacyDialect()
                 : setup.getLegacyDialect();
-        dialect = new TreeDialect(duck, statement.getUser(), setup.getVersion(), isLegacy);
+        dialect = new TreeDialect(duck, statement.getUser(), setup.getVersion(), isLegacy, differences::add);
         errors = new ErrorDialect(request.getStatement());
     }
 
@@ -99,11 +108,14 @@ public final class Planner {
     }
 
     private List<DuckSession.Column> viewColumns(TopicSnapshot view) {
+        Set<String> ownDifferences = Set.copyOf(differences);
         try {
             ObjectNode query = views.expand(parseView(view.view()), view.name());
             return withRetries(() -> bind(query.deepCopy(), true)).columns();
         } catch (DuckSession.Failed failed) {
             throw explain(failed);
+        } finally {
+            differences.retainAll(ownDifferences);
         }
     }
 
@@ -137,6 +149,7 @@ public final class Planner {
         ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid, isLegacy));
         dialect.selectFromScalars(query);
         Admission.check(query);
+        if (!isLegacy) RareForms.check(select.getStatement(), differences::add);
         for (Token token : Lexer.tokens(select.getStatement()))
             if (token.isName()) (token.kind() == Token.Kind.QUOTED_NAME ? quotedNames : bareNames).add(token.name());
         dialect.translate(query);
@@ -145,18 +158,24 @@ public final class Planner {
 
     /**
      * Binds a query. Tries again if a missing column is in records that were not surveyed or under a schema's former name, and with integer
-     * division if a quotient stands where only an integer can.
+     * division if a quotient stands where only an integer can, and with DuckDB's columns of {@code json_each} if one of them is missing.
      */
     public <T> T withRetries(Supplier<T> bind) {
         needsIntegers = false;
+        boolean hasTriedWide = isLegacy;
         while (true) {
+            needsWideJsonEach = hasTriedWide;
             try {
                 return bind.get();
             } catch (DuckSession.Failed failed) {
                 Optional<String> missing = ErrorDialect.missingColumn(failed);
                 if (missing.isEmpty() && hasDivision && !needsIntegers) needsIntegers = true;
-                else if (missing.isEmpty() || !(topics.findRareColumns() || topics.findFormerName(missing.get())))
-                    throw failed;
+                else if (missing.isEmpty() || !(topics.findRareColumns() || topics.findFormerName(missing.get()))) {
+                    if (hasTriedWide
+                            || missing.filter(ColumnNames.JSON_EACH_COLUMNS::contains)
+                                    .isEmpty()) throw failed;
+                    hasTriedWide = true;
+                }
             }
         }
     }
@@ -173,15 +192,22 @@ public final class Planner {
 
     /** Makes the query's column references name their topics' fields. */
     public void resolveColumns(ObjectNode query, Map<JsonNode, TopicTable> tables) {
+        resolve(query, tables).tableColumns().apply();
+    }
+
+    private ColumnNames.Findings resolve(ObjectNode query, Map<JsonNode, TopicTable> tables) {
         ColumnNames.Findings found = ColumnNames.resolve(
                 duck,
                 query,
                 tables,
                 new ColumnNames.Rules(
                         !isLegacy && !needsIntegers,
-                        !isLegacy,
+                        isLegacy,
+                        needsWideJsonEach,
                         isLive,
-                        isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames)));
+                        isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames)),
+                differences::add);
+        mayMisreadLiterals = !isLegacy && Trees.any(query, QuotedLiterals::needsCheck);
         hasDivision = found.hasDivision();
         mayBeBinary = found.mayBeBinary();
         hasDecimals = Trees.any(query, ImplicitRounding::isDecimal)
@@ -192,13 +218,24 @@ public final class Planner {
         mayDivideDecimals = found.hasUntypedQuotient()
                 && (hasDecimals
                         || Trees.any(query, node -> Trees.functionName(node).matches("sum|avg")));
+        return found;
     }
 
     /** Returns the columns of the query that was last resolved, and checks its casts for {@link #notices}. */
     public List<DuckSession.Column> describe(String sql) {
         List<DuckSession.Column> columns = duck.describe(sql);
         if (checksLiterals) QuotedConstants.check(duck, sql);
-        JsonNode plan = hasDecimals || mayDivideDecimals ? ImplicitRounding.plan(duck, sql) : Trees.object();
+        JsonNode plan = hasDecimals || mayDivideDecimals || mayMisreadLiterals
+                ? ImplicitRounding.plan(duck, sql)
+                : Trees.object();
+        if (mayMisreadLiterals) QuotedLiterals.check(plan);
+        for (DuckSession.Column column : columns)
+            if (!isLegacy
+                    && !writesRecords
+                    && !column.type().equals("JSON")
+                    && ResultType.of(column.type()).element() == SqlType.JSON)
+                differences.add(
+                        "a row, a nested array or an array of JSON is sent as JSON; write to_json(value) to accept that, or value::text for PostgreSQL's notation");
         roundsDecimals = hasDecimals && ImplicitRounding.isIn(plan);
         dividesAsDoubles = mayDivideDecimals && ImplicitRounding.dividesAsDoubles(plan);
         return columns;
@@ -207,6 +244,8 @@ public final class Planner {
     /** Returns the warnings about how the statement has read its topics so far. */
     public List<SqlNotice> notices() {
         List<SqlNotice> notices = new ArrayList<>(topics.notices());
+        differences.forEach(message ->
+                notices.add(SqlNotice.newBuilder().setMessage(message).build()));
 
         if (hasLookalikes(request.getStatement()))
             notices.add(SqlNotice.newBuilder()
@@ -296,12 +335,13 @@ public final class Planner {
             selects.add(
                     () -> windowed(reference, topic, stored.orElseGet(() -> select(reference, topic, table, range))));
         }
-        resolveColumns(query, columns);
+        ColumnNames.Findings found = resolve(query, columns);
         for (int i = 0; i < tables.size(); i++)
             tables.get(i).replace(duck, selects.get(i).get());
+        found.tableColumns().apply();
         List<String> parameterTypes = hasParameters ? typeParameters(query) : List.of();
         String sql = duck.print(query);
-        return new Plan(sql, describe(sql), parameterTypes, reads);
+        return found.padding().apply(new Plan(sql, describe(sql), parameterTypes, reads));
     }
 
     private static boolean mayNeedFields(JsonNode node) {

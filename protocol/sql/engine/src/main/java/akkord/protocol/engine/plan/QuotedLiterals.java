@@ -1,0 +1,141 @@
+package akkord.protocol.engine.plan;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.plan.JsonArithmetic.Representation;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps DuckDB from rounding a text to the type of the number beside it, which would make {@code 1 = '1.4'} true. PostgreSQL refuses that for an
+ * integer. A JSON number is a decimal, even if its column has only whole numbers so far. Other quoted literals that DuckDB
+ * would misread are handled here too.
+ */
+record QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic) {
+    private static final Pattern NUMBER =
+            Pattern.compile("\\s*[-+]?(\\d{1,400}(\\.\\d{0,400})?|\\.\\d{1,400})([eE][-+]?\\d{1,3})?\\s*");
+    private static final Pattern HAS_COMMON_TYPE = Pattern.compile(
+            "COMPARE_.*|CASE_EXPR|OPERATOR_COALESCE|ARRAY_CONSTRUCTOR|list_value|nullif|greatest|least|[-+*/%]|//|mod");
+    /** In PostgreSQL these give no integer for a bigint. */
+    private static final Pattern GIVES_NUMERIC = Pattern.compile("sum|div|sign|round|trunc|floor|ceil|ceiling");
+
+    /** Its operands must have been rewritten before. */
+    void rewrite(JsonNode expression) {
+        String operation = Trees.operation(expression);
+        if (!HAS_COMMON_TYPE.matcher(operation).matches()) return;
+        List<JsonNode> operands = Trees.operands(expression);
+        unquote(operands, operands.stream().filter(QuotedLiterals::hasFraction).toList());
+        // PostgreSQL does not compare a text column with a number, but 0.3.0 did.
+        if (operation.startsWith("COMPARE_")
+                && operands.stream()
+                        .anyMatch(operand -> !Trees.is(operand, "CONSTANT")
+                                && arithmetic.of(operand).isText())) operands.forEach(arithmetic::allowFraction);
+    }
+
+    /** Makes numbers of the quoted numbers in a column of a set operation or of VALUES, if the column has a number. Returns whether it did. */
+    boolean unify(List<JsonNode> column) {
+        return unquote(
+                column,
+                column.stream().filter(value -> number(value).isPresent()).toList());
+    }
+
+    /** Casts the quoted literals in such a column to its time or boolean type. DuckDB would turn the whole column into text. */
+    void castToTypeOf(List<JsonNode> origins, List<JsonNode> column) {
+        Optional<String> type = origins.stream()
+                .map(origin -> Trees.columnName(origin).equals("_timestamp")
+                        ? "TIMESTAMPTZ"
+                        : origin.at("/cast_type/type_info/expr/type_name")
+                                .asText(origin.at("/cast_type/id")
+                                        .asText(origin.at("/value/type/id").asText())))
+                .filter(name -> name.matches("(?i)boolean|date|interval|uuid|time(stamp)?(tz| with time zone)?"))
+                .findFirst();
+        for (JsonNode value : column)
+            if (type.isPresent() && Trees.isString(value)) {
+                String cast = "CAST(" + duck.printExpression(value) + " AS " + type.get() + ")";
+                // PostgreSQL refuses a label such as 'total' among dates, and 0.3.0 did not.
+                if (duck.value("SELECT TRY_" + cast) != null)
+                    Trees.replace((ObjectNode) value, duck.parseExpression(cast));
+            }
+    }
+
+    private boolean unquote(List<JsonNode> values, List<JsonNode> quoted) {
+        if (quoted.isEmpty()) return false;
+        Representation common = values.stream()
+                .filter(value -> number(value).isEmpty())
+                .map(arithmetic::of)
+                .reduce(Representation.UNTYPED, Representation::and);
+        if (common.isText() || common == Representation.OTHER) return false;
+        boolean isInteger = common == Representation.EXACT
+                && values.stream()
+                        .noneMatch(value -> Trees.any(value, part -> GIVES_NUMERIC
+                                .matcher(Trees.functionName(part))
+                                .matches()));
+        for (JsonNode literal : quoted) {
+            if (isInteger && hasFraction(literal)) throw refusal(literal);
+            arithmetic.set(literal, hasFraction(literal) ? Representation.NUMERIC : Representation.EXACT);
+            number(literal)
+                    .ifPresent(number ->
+                            Trees.replace((ObjectNode) literal, duck.parseExpression(number.toPlainString())));
+        }
+        return true;
+    }
+
+    /** Refuses a fraction in LIMIT, OFFSET or {@code generate_series}, whose casts are not in the plan. */
+    static void checkCounts(JsonNode query) {
+        for (JsonNode node : Trees.all(
+                query,
+                each -> Trees.type(each).equals("LIMIT_MODIFIER")
+                        || Trees.functionName(each).equals("generate_series")))
+            for (JsonNode count : node.has("children") ? node.path("children") : node)
+                if (hasFraction(count)) throw refusal(count);
+    }
+
+    /** Refuses the remaining literals that DuckDB would round to an integer, or read as other bytes. @param plan from {@link ImplicitRounding#plan} */
+    static void check(JsonNode plan) {
+        for (JsonNode cast : Trees.all(plan, node -> Trees.type(node).equals("OPERATOR_CAST"))) {
+            if (ImplicitRounding.isImplicit(cast)
+                    && cast.at("/return_type/id").asText().matches(".*INT(EGER)?")
+                    && hasFraction(cast.at("/children/0"))) throw refusal(cast.at("/children/0"));
+            if (cast.at("/return_type/id").asText().equals("BLOB") && isHexadecimal(cast.at("/children/0")))
+                throw new SqlFailure(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "bytes in hexadecimal need a cast after them; write '\\x6162'::bytea or $1::bytea");
+        }
+    }
+
+    /** Whether the node is a literal that {@link #check} may refuse. */
+    static boolean needsCheck(JsonNode node) {
+        return hasFraction(node) || isHexadecimal(node);
+    }
+
+    private static boolean isHexadecimal(JsonNode node) {
+        return Trees.isString(node) && node.at("/value/value").asText().matches("\\\\x\\p{XDigit}{4,}");
+    }
+
+    /** Whether the node is a quoted number that is not whole. */
+    private static boolean hasFraction(JsonNode node) {
+        return number(node)
+                .filter(number -> number.stripTrailingZeros().scale() > 0)
+                .isPresent();
+    }
+
+    private static Optional<BigDecimal> number(JsonNode node) {
+        String text = node.path("value").path("value").asText();
+        return Trees.isString(node) && NUMBER.matcher(text).matches()
+                ? Optional.of(new BigDecimal(text.strip()))
+                : Optional.empty();
+    }
+
+    private static SqlFailure refusal(JsonNode literal) {
+        return new SqlFailure(
+                SqlState.INVALID_TEXT_REPRESENTATION,
+                "\"" + literal.at("/value/value").asText()
+                        + "\" is not an integer; write a whole number, or cast the value to numeric");
+    }
+}
