@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random commands, good and bad; what must hold holds after each. {@code -Dakkord.seed=N} reruns one seed. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ControllerPropertyTest {
 
     private static final int STEPS = 400;

@@ -36,6 +36,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Quotas at the Kafka port. They are so low that a pause outlasts the test, unless a test waits for its end. */
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("ThrottlingTest")
+@Tag("slow")
 class ThrottlingTest {
     private static KafkaNode node;
     private static Admin admin;

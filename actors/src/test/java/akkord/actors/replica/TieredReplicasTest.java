@@ -54,10 +54,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two real replicas of a tiered partition in unclean elections, and with a journal that is away. Each batch has its own segment. */
+@Tag("slow")
 class TieredReplicasTest {
 
     private static final List<Integer> BOTH = List.of(1, 2);

@@ -1,5 +1,6 @@
 package akkord.actors.simulation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * properties choose other seeds.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ReplicatedCompactionTest {
     private static final int SEEDS = 300;
 

@@ -1,5 +1,6 @@
 package akkord.actors.simulation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * whichever replica, finds each transaction whole or not at all. The same properties choose other seeds.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ReplicatedTransactionsTest {
 
     private static final int SEEDS = 1_000;

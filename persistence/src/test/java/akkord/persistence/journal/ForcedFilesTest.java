@@ -14,12 +14,14 @@ import java.util.Set;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Ratis writes is forced to the disk with its name before anything relies on it. The JVM itself tells what was forced. */
 @Timeout(120)
+@Tag("slow")
 class ForcedFilesTest {
 
     private static final String SMALL = """

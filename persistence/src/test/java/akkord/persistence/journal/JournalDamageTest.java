@@ -15,11 +15,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files that a power cut or a bad disk has changed: what heals does so without loss, all else is refused by name. */
 @Timeout(120)
+@Tag("slow")
 class JournalDamageTest {
 
     private static final int EVENTS = 30;

@@ -11,10 +11,12 @@ import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.RetentionCriteria;
 import akkord.persistence.journal.JournalCluster.Node;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One persistent actor on one node after the other, through the plugins. */
+@Tag("slow")
 class MovingActorTest {
 
     @TempDir

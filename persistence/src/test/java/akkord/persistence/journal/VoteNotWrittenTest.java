@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Voters that cannot write down how they vote, as on a full disk, elect nobody; they do when they can again. */
 @Timeout(120)
+@Tag("slow")
 class VoteNotWrittenTest {
 
     @TempDir

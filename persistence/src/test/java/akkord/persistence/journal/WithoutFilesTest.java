@@ -26,11 +26,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What runs on a node goes on while its own files cannot be written; and what all must know before it is written at all. */
 @Timeout(120)
+@Tag("slow")
 class WithoutFilesTest {
 
     private static final String SMALL = """

@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * middle of a compaction. The truth is a list of what was written: of each key the latest committed record is there, and what
  * is read is what was written.
  */
+@Tag("slow")
 final class CompactionHistoryTest {
 
     private static final long SEED = Long.getLong("seed", new Random().nextLong());

@@ -13,9 +13,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LogDamageTest {
 
     private static final long SEED = Long.getLong("seed", new Random().nextLong());

@@ -21,10 +21,12 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A log moves from one folder of its node to another while it is used, or its node ends, or a disk fails. */
+@Tag("slow")
 class LogMoveTest {
 
     private static final long SEED = Long.getLong("seed", new Random().nextLong());

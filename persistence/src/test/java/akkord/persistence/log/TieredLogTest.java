@@ -71,10 +71,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real log whose closed segments are uploaded to a folder, compared with an untiered log of the same batches. */
+@Tag("slow")
 class TieredLogTest {
 
     private static final TierKey KEY = new TierKey("cluster", TestLogs.TOPIC, 0, 0);

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Logs with transactions that are written, cut, deleted from, stopped, killed and left without power by chance. Whoever reads
  * what is committed, as Kafka's clients do, finds all of it and nothing else.
  */
+@Tag("slow")
 final class TransactionHistoryTest {
 
     private static final long SEED = Long.getLong("seed", new Random().nextLong());

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Commands that go on when a stream of theirs has ended. */
 @Timeout(60)
 @Isolated("its commands have the standard streams of the process")
+@Tag("slow")
 class ConsumeFollowTest {
 
     private InMemoryNode node;

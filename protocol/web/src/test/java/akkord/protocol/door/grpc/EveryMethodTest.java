@@ -43,9 +43,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Walks all gRPC methods, as the .proto files have them. */
+@Tag("slow")
 class EveryMethodTest {
     private static final String SECRET = "salaries";
     /** They answer every user, without what it may not see, as Kafka's lists do. */

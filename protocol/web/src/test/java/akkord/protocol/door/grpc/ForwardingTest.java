@@ -44,11 +44,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two doors: whichever is asked, a client gets to what the other one leads. */
+@Tag("slow")
 class ForwardingTest {
 
     private static final int TINY_RECORDS = 400_000;

@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two doors, each of which leads a partition; the smallest answers there can be. */
+@Tag("slow")
 class QueryCallsTest {
 
     /** Of 10,000 bytes each: more than may be on its way to a client that does not read. */

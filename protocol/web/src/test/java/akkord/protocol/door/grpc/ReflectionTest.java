@@ -18,9 +18,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a client does that knows nothing of the door but its address, such as grpcurl: everything by reflection. */
+@Tag("slow")
 class ReflectionTest extends DoorCalls {
 
     private static final String METHOD = "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";

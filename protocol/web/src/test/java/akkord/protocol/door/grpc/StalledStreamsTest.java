@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that open many streams and never read: what they cost, and what another client notices. */
+@Tag("slow")
 class StalledStreamsTest {
 
     private static final int STREAMS = 50;

@@ -44,9 +44,11 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Made-up ACLs come and go at Akkord's authorizer and at Kafka's, and both are asked the same. */
+@Tag("slow")
 class StandardAuthorizerAgreementTest {
     private static final int HISTORIES = 300;
     private static final int CHANGES = 30;
