@@ -165,7 +165,10 @@ final class Merger {
         Backlog next = backlogs(inbox).values().iterator().next();
         while (next != null && !path.contains(next)) {
             path.add(next);
-            next = inbox.backlog(Objects.requireNonNull(missing(inbox, next)).partition());
+            Predecessor missing = missing(inbox, next);
+            // Another thread may have changed the ordering's answer since the caller asked.
+            if (missing == null) return next.first().partition();
+            next = inbox.backlog(missing.partition());
         }
         if (next == null) return null;
         return Collections.min(

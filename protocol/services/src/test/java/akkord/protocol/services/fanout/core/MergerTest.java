@@ -36,6 +36,7 @@ class MergerTest {
                 new Dispatcher(FilterSyntax.MQTT, (topic, record) -> record.keyText(), this, held);
         boolean isReady = true;
         List<TopicIdPartition> overtakable = List.of(id(0), id(1), id(2));
+        int answersUntilUnread = Integer.MAX_VALUE;
         Inbox inbox;
 
         World() {
@@ -51,7 +52,7 @@ class MergerTest {
 
         @Override
         public boolean willBeRead(TopicIdPartition partition) {
-            return true;
+            return answersUntilUnread-- > 0;
         }
 
         @Override
@@ -127,6 +128,23 @@ class MergerTest {
                 dispatcher.checkWaits(CHECKS_MAX);
             }
             poll(Integer.MAX_VALUE);
+        }
+    }
+
+    @Test
+    void aWaitForAnUnknownPartitionMayEndAtAnyMoment() {
+        for (int answers = 0; answers < 8; answers++) {
+            World world = new World();
+            world.answersUntilUnread = answers;
+            for (int log = 0; log < 2; log++) {
+                world.write(log, "wanted", List.of(new Ordering.Predecessor(id(PARTITIONS), 0)));
+                world.read(log);
+            }
+            for (int check = 0; check <= answers; check++) {
+                world.poll(2);
+                world.dispatcher.checkWaits(Integer.MAX_VALUE);
+            }
+            assertThat(world.received).containsExactlyInAnyOrder(0, 1);
         }
     }
 
