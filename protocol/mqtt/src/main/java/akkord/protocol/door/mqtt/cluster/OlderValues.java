@@ -8,7 +8,6 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.state.Routes;
 import akkord.protocol.metadata.TopicImage;
-import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -66,19 +65,17 @@ final class OlderValues {
             boolean isTarget = each.equals(to.topic());
             partitions(topic, name, publisher, MessageRecords.isRetained(record))
                     .forEach(number -> {
-                        if (!isTarget || number != to.partition()) addLastRecord(all, topic, number, isTarget);
+                        if (!isTarget || number != to.partition()) addLastRecord(all, topic, number);
                     });
         }
         return PublisherOrder.after(
                 all.subList(0, Math.min(all.size(), PublisherOrder.PREDECESSORS_MAX)), record, true);
     }
 
-    private void addLastRecord(List<Predecessor> all, TopicImage topic, int number, boolean isTarget) {
+    private void addLastRecord(List<Predecessor> all, TopicImage topic, int number) {
         TopicIdPartition partition = new TopicIdPartition(topic.id(), number);
-        // A former leader may have acknowledged records that this node has not read. If the node has read from it
-        // at all, those are recent, and a rule by key has put no recent value of the MQTT topic there.
-        if (!knowsLeader(topic, number)
-                && (known.epoch(topic.id(), number) == EpochOffset.NO_EPOCH || !isTarget || !isRoutedByKey(topic)))
+        // A former leader may have acknowledged records that this node has not read.
+        if (!knowsLeader(topic, number))
             all.add(Predecessor.endOfEpoch(
                     partition, topic.partitions().get(number).leaderEpoch() - 1));
 
@@ -98,11 +95,6 @@ final class OlderValues {
     private boolean knowsLeader(TopicImage topic, int number) {
         int epoch = topic.partitions().get(number).leaderEpoch();
         return epoch == 0 || epoch <= known.epoch(topic.id(), number);
-    }
-
-    private static boolean isRoutedByKey(TopicImage topic) {
-        return RoutingSettings.areSet(topic.config())
-                && RoutingSettings.of(topic.config()).by().equals(RoutingSettings.DEFAULT.by());
     }
 
     private IntStream partitions(TopicImage topic, String name, String publisher, boolean isRetained) {

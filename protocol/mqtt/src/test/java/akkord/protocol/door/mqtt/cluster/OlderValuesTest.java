@@ -49,7 +49,7 @@ class OlderValuesTest {
     }
 
     @Test
-    void onlyARuleByKeyInTheMessagesOwnTopicSparesTheWaitForAFormerLeader() {
+    void aValueFollowsAFormerLeaderAlsoUnderARuleByKeyBecauseTheRuleMayBeNew() {
         setTopic("mqtt", DEFAULT, 1, Map.of("akkord.routing.by", "key"));
         setTopic("plant", PLANT, 0, Map.of());
         assertThat(predecessors("plant/valve")).containsExactly(Predecessor.endOfEpoch(FIRST, 0));
@@ -57,7 +57,7 @@ class OlderValuesTest {
         readFirstPartition();
         assertThat(predecessors("plant/valve"))
                 .containsExactly(Predecessor.endOfEpoch(FIRST, 0), new Predecessor(FIRST, 4));
-        assertThat(predecessors("lamp")).containsExactly(new Predecessor(FIRST, 4));
+        assertThat(predecessors("lamp")).containsExactly(Predecessor.endOfEpoch(FIRST, 0), new Predecessor(FIRST, 4));
     }
 
     @Test
