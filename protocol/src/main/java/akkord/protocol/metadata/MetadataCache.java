@@ -34,4 +34,14 @@ public interface MetadataCache {
         return awaitServingEverywhere(image().version(), List.of(""), Duration.ofSeconds(5))
                 .exceptionally(late -> null);
     }
+
+    /** Whether other nodes have lately confirmed that this node has their metadata. Needs no controller. Ask before reading the image. */
+    default boolean isConfirmed() {
+        return true;
+    }
+
+    /** As {@link #spread}, and then waits until the nodes that still lack the image are no longer {@link #isConfirmed confirmed}. */
+    default CompletionStage<Void> spreadOrAwaitExpiry() {
+        return spread();
+    }
 }

@@ -189,6 +189,7 @@ public final class FailureReporter {
     private Behavior<Command> onUp(Member member) {
         int node = NodeRole.nodeId(member).orElse(dependencies.nodeId());
         if (node == dependencies.nodeId()) return Behaviors.same();
+        dependencies.lease().judged(node, Verdict.FINE);
         suspicions.rejoined(node);
         silentSinceNanos.remove(node);
         if (votes(member)) {
@@ -232,6 +233,7 @@ public final class FailureReporter {
         if (!watches.containsKey(news.address())) return Behaviors.same();
         noteSilence(news);
         leaseRules.judged(news.nodeId(), news.verdict());
+        dependencies.lease().judged(news.nodeId(), news.verdict());
         announceVerdict(news);
         announceCutOff(contact.heard(news.nodeId(), news.verdict()));
         Optional<Report> report = suspicions.evidence(news.nodeId(), news.verdict());

@@ -4,12 +4,17 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionView;
+import akkord.sharding.failover.PeerEvidence.Verdict;
+import akkord.sharding.metadata.ImageLease;
+import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The lease of this node's partition leaders. The {@link FailureReporter} renews it by {@link LeaseRules}; any thread reads it. */
-public final class NodeLease implements LeaderLease {
+/** The lease of this node's partition leaders and metadata. The {@link FailureReporter} renews it by {@link LeaseRules}; any thread reads it. */
+public final class NodeLease implements LeaderLease, ImageLease {
 
     private static final long FOR_EVER = Long.MAX_VALUE;
 
@@ -17,6 +22,7 @@ public final class NodeLease implements LeaderLease {
     private final long leaseMillis;
     private final long expiryMillis;
     private final LongSupplier clockMillis;
+    private final Set<Integer> gone = ConcurrentHashMap.newKeySet();
     private volatile long confirmedMillis = FOR_EVER;
 
     public NodeLease(MetadataCache metadata, FailoverSettings settings) {
@@ -34,10 +40,30 @@ public final class NodeLease implements LeaderLease {
         confirmedMillis = confirmedAtMillis.orElse(FOR_EVER);
     }
 
+    void judged(int nodeId, Verdict verdict) {
+        if (verdict == Verdict.GONE) gone.add(nodeId);
+        else gone.remove(nodeId);
+    }
+
+    @Override
+    public boolean holds() {
+        return !isOlderThan(leaseMillis);
+    }
+
+    @Override
+    public Duration duration() {
+        return Duration.ofMillis(leaseMillis);
+    }
+
+    @Override
+    public boolean isGone(int nodeId) {
+        return gone.contains(nodeId);
+    }
+
     @Override
     public boolean confirms(PartitionView view) {
         // Read the lease before the image: the lease is valid for the image that the node had at its renewal.
-        boolean isValid = !isOlderThan(leaseMillis);
+        boolean isValid = holds();
         PartitionImage decided = decided(view);
         if (decided == null) return isValid;
         // A replica learns its new role some time after the node has the image.

@@ -21,6 +21,7 @@ public final class ImageCache implements MetadataCache {
     private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile @Nullable ServingCheck otherNodes;
+    private volatile @Nullable ImageLease lease;
 
     /** @param waitingMax the limit of concurrent waiters; further ones are refused */
     public ImageCache(int waitingMax) {
@@ -66,6 +67,27 @@ public final class ImageCache implements MetadataCache {
     public CompletionStage<Void> awaitServingEverywhere(long version, Collection<String> topics, Duration atMost) {
         ServingCheck check = otherNodes;
         return check == null ? CompletableFuture.completedFuture(null) : check.await(version, topics, atMost);
+    }
+
+    /** Set once, when the node has joined. */
+    public void useLease(ImageLease own) {
+        lease = own;
+    }
+
+    @Override
+    public boolean isConfirmed() {
+        ImageLease own = lease;
+        return own == null || own.holds();
+    }
+
+    @Override
+    public CompletionStage<Void> spreadOrAwaitExpiry() {
+        ServingCheck check = otherNodes;
+        ImageLease own = lease;
+        long version = image.version();
+        return check == null || own == null
+                ? spread()
+                : spread().thenCompose(spread -> check.awaitVersionOrExpiry(version, own));
     }
 
     /** Replaces the image and completes the waiters whose condition it meets. One caller at a time. */

@@ -19,6 +19,7 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.time.Backoff;
+import akkord.protocol.time.Stages;
 import akkord.sharding.ask.WellKnown;
 import akkord.sharding.settings.HostPort;
 import java.time.Duration;
@@ -116,6 +117,32 @@ public final class ServingCheck {
             wait.round(BACKOFF.minMillis());
             return wait.done;
         });
+    }
+
+    /**
+     * Completes when all nodes that may be running have the version, or after a lease's duration. Call it once the nodes that are up have
+     * the version: they then no longer confirm a node that lacks it.
+     */
+    CompletionStage<Void> awaitVersionOrExpiry(long version, ImageLease lease) {
+        Collection<NodeImage> nodes = metadata.image().nodes().values();
+        if (nodes.size() < 2 || !FeatureLevel.allKnow(nodes, Feature.SERVING_CHECK))
+            return CompletableFuture.completedFuture(null);
+        CompletableFuture<?>[] queries = nodes.stream()
+                .filter(node -> node.status() != NodeStatus.DOWN && !lease.isGone(node.id()))
+                .map(node -> awaitVersion(node, version, lease.duration()))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(queries);
+    }
+
+    private CompletableFuture<Boolean> awaitVersion(NodeImage node, long version, Duration atMost) {
+        return Stages.<Boolean>retry(
+                        () -> transport.query(node, version, List.of()).exceptionally(silent -> false),
+                        (hasVersion, failure) -> !hasVersion,
+                        Duration.ofMillis(BACKOFF.maxMillis()),
+                        atMost,
+                        executor)
+                .toCompletableFuture()
+                .completeOnTimeout(false, atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**

@@ -156,6 +156,7 @@ final class MembershipPlane {
         ReplicatedJournal journal = ReplicatedJournal.get(system);
         FailoverSettings failover = FailoverSettings.from(effective.getConfig("akkord.failover"));
         NodeLease lease = new NodeLease(cache, failover);
+        cache.useLease(lease);
         partitions.useLease(lease);
         FailureReporter.Dependencies dependencies = new FailureReporter.Dependencies(
                 self,

@@ -59,6 +59,45 @@ class ServingCheckTest {
         return check.await(1, List.of("t"), atMost).toCompletableFuture();
     }
 
+    private record Lease(boolean holds, Duration duration, List<Integer> gone) implements ImageLease {
+        @Override
+        public boolean isGone(int nodeId) {
+            return gone.contains(nodeId);
+        }
+    }
+
+    private CompletableFuture<Void> spread(Duration lease, List<Integer> gone) {
+        cache.useServingCheck(check);
+        cache.useLease(new Lease(true, lease, gone));
+        return cache.spreadOrAwaitExpiry().toCompletableFuture();
+    }
+
+    @Test
+    void aSpreadWaitsUntilAnUnreachableNodeHasTheImageOrHasLostItsLease() throws Exception {
+        publish(4, NodeStatus.UNREACHABLE, 1);
+        var spread = spread(LONG, List.of());
+        queries.remove().completeExceptionally(new TimeoutException());
+        rounds.take().run();
+        assertThat(spread).isNotDone();
+        queries.remove().complete(true);
+        assertThat(spread).isCompleted();
+
+        spread(Duration.ofMillis(1), List.of()).get();
+    }
+
+    @Test
+    void aSpreadDoesNotWaitForANodeWhoseProcessHasEnded() {
+        publish(4, NodeStatus.UNREACHABLE, 1);
+        assertThat(spread(LONG, List.of(2))).isCompleted();
+    }
+
+    @Test
+    void theImageIsUnconfirmedWithoutTheLease() {
+        assertThat(cache.isConfirmed()).isTrue();
+        cache.useLease(new Lease(false, LONG, List.of()));
+        assertThat(cache.isConfirmed()).isFalse();
+    }
+
     @Test
     void aNodeIsAskedAgainUntilItServes() throws Exception {
         publish(4, NodeStatus.UP, 0);

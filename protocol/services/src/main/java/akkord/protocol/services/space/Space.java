@@ -42,6 +42,9 @@ public interface Space {
     /** As {@link #loaded}, and creates the default topic and finds the records that precede the message. {@link #place} needs that. */
     CompletableFuture<Void> writable(LogRecord message);
 
+    /** Completes when a stored record may be confirmed. Its write may have waited for a new leader, which the other nodes must know first. */
+    CompletableFuture<Void> confirmable(String topic);
+
     Permissions permissions(Login login);
 
     /** Whether the topic is the default topic or that of a route. */

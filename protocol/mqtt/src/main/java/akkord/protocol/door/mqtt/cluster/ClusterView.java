@@ -34,6 +34,11 @@ record ClusterView(
     private static final long SYNC_MILLIS_MAX = 2000;
 
     @Override
+    public boolean isMetadataConfirmed() {
+        return metadata.isConfirmed();
+    }
+
+    @Override
     public @Nullable TopicImage topic(String name) {
         Routes routes = routes();
         boolean isRead = routes.isRouted(name)
@@ -83,7 +88,7 @@ record ClusterView(
                     if (failure == null && isDone) return null;
                     throw new RefusedException(
                             ErrorCode.LEADER_NOT_AVAILABLE,
-                            "this node cannot reach the leader of a partition that may have an older message; publish again");
+                            "this node is cut off, or cannot reach the leader of a partition that may have an older message; publish again");
                 });
     }
 }

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Delays the first write to a new partition or leader until the other nodes know of it. Otherwise their {@link ReadIndex} and their
- * subscribers would leave that partition out. Any thread.
+ * Delays the first write to a new partition or leader until each other node knows of it, or has stopped trusting its metadata. Otherwise
+ * that node's {@link ReadIndex} and subscribers would leave the partition out. Any thread.
  */
 final class LeaderSpread {
 
@@ -23,7 +23,7 @@ final class LeaderSpread {
         this.metadata = metadata;
     }
 
-    /** Completes at once unless the topic's leaders have changed. See {@link MetadataCache#spread} for the time limit. */
+    /** Completes at once unless the topic's leaders have changed. See {@link MetadataCache#spreadOrAwaitExpiry} for the time limit. */
     @SuppressWarnings("ReferenceEquality") // each change makes a new image
     CompletableFuture<Void> await(String name) {
         TopicImage topic = metadata.image().topics().get(name);
@@ -34,7 +34,7 @@ final class LeaderSpread {
                         && last.topic.id().equals(topic.id())
                         && epochs(last.topic).equals(epochs(topic))
                 ? last.done
-                : metadata.spread().toCompletableFuture();
+                : metadata.spreadOrAwaitExpiry().toCompletableFuture();
         byTopic.put(name, new Spread(topic, done));
         return done;
     }

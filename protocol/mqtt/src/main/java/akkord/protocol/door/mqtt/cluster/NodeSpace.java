@@ -108,6 +108,11 @@ final class NodeSpace implements Space {
                 .thenCompose(created -> state.isSpread() ? awaitOrder(SpaceRecords.nameOf(message.keyText())) : DONE);
     }
 
+    @Override
+    public CompletableFuture<Void> confirmable(String topic) {
+        return state.isSpread() ? spread.await(topic) : DONE;
+    }
+
     private CompletableFuture<Void> awaitOrder(String name) {
         return broker.awaitOlderValues(List.of(name))
                 .thenCompose(read -> spread.await(state.routes().topicOf(name)));

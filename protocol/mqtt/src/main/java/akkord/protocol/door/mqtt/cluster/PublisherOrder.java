@@ -107,7 +107,8 @@ final class PublisherOrder implements Ordering {
 
     @Override
     public boolean willBeRead(TopicIdPartition partition) {
-        return isRead.test(partition);
+        // A node that is cut off from the metadata may not know the partition yet.
+        return !metadata.isConfirmed() || isRead.test(partition);
     }
 
     /** A message overtakes only the topics that cannot have older values of its MQTT topic, unless the operator allows more. */
@@ -116,7 +117,7 @@ final class PublisherOrder implements Ordering {
         if (allowsOvertaking) return true;
         if (unreadable.topic().equals(record.partition().topic())) return false;
         String topic = metadata.image().topicNames().get(unreadable.topic());
-        return topic == null
-                || !routes.get().possibleTopicsOf(record.record().keyText()).contains(topic);
+        if (topic == null) return metadata.isConfirmed();
+        return !routes.get().possibleTopicsOf(record.record().keyText()).contains(topic);
     }
 }

@@ -34,6 +34,9 @@ final class ReadIndex {
 
     /** The node's view of the cluster. */
     interface Source {
+        /** False if the node may have missed a new partition or leader. Ask before reading a topic. */
+        boolean isMetadataConfirmed();
+
         /** Null if the topic does not exist, or subscribers no longer read it. */
         @Nullable
         TopicImage topic(String name);
@@ -80,7 +83,7 @@ final class ReadIndex {
         if (partitionsMax == 0 || names.isEmpty()) return DONE;
         Routes routes = source.routes();
         List<String> topics = routes.possibleTopicsOf(names);
-        return (readLocalEnds(topics).isEmpty() ? DONE : join(topics))
+        return (source.isMetadataConfirmed() && readLocalEnds(topics).isEmpty() ? DONE : join(topics))
                 .thenCompose(read -> source.routes() == routes ? DONE : await(names));
     }
 
@@ -110,6 +113,7 @@ final class ReadIndex {
 
     /** Gives false if a leader has not responded. It may still acknowledge records until the metadata shows that it is gone. */
     private CompletionStage<Boolean> attempt(List<String> topics) {
+        if (!source.isMetadataConfirmed()) return completedFuture(false);
         Map<TopicPartition, TopicIdPartition> asked = readLocalEnds(topics);
         return source.askLeaders(asked.keySet()).thenCompose(ends -> {
             if (!ends.keySet().containsAll(asked.keySet())) return completedFuture(false);

@@ -78,8 +78,10 @@ final class WriterFences {
                 .build();
         return Stages.retry(
                         () -> node.leaders().fence(request),
-                        (given, failure) -> failure != null
-                                && node.metadata().image().partition(partition).isPresent(),
+                        // The spread below must see the leader that has given the token.
+                        (given, failure) -> failure == null
+                                ? !node.metadata().isConfirmed()
+                                : node.metadata().image().partition(partition).isPresent(),
                         PAUSE,
                         node.timeout(),
                         node.executor())

@@ -40,8 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Three nodes publish values of one MQTT topic to any partition, and read the logs and the routes late. Leaders die, requests fail, and a
- * route appears. Each node's subscriber must get a value after all those that were acknowledged before it was sent.
+ * Three nodes publish values of one MQTT topic to any partition, and read the logs and the routes late. Leaders die, requests fail, nodes
+ * are cut off from the metadata, and a route appears.
+ * Each node's subscriber must get a value after all those that were acknowledged before it was sent.
  */
 class ValueOrderSimulationTest {
 
@@ -63,6 +64,7 @@ class ValueOrderSimulationTest {
         JOINS_ROUND_UNDER_WAY,
         IGNORES_SILENT_LEADER,
         TRUSTS_HIGH_WATERMARK_OF_NEW_LEADER,
+        PUBLISHES_WITH_OLD_METADATA,
         PUBLISHES_WITH_OLD_ROUTES,
         DELIVERS_WITH_OLD_ROUTES
     }
@@ -82,12 +84,15 @@ class ValueOrderSimulationTest {
     }
 
     @Test
-    void aNodeThatLeadsAllPartitionsDoesNotWait() {
+    void aNodeThatLeadsAllPartitionsWaitsOnlyIfItIsCutOff() {
         History history = new History(0, Fault.NONE);
         for (Log log : history.logs) log.leader = 0;
 
         assertThat(history.nodes.get(0).index.await(List.of(NAME))).isCompleted();
         assertThat(history.tasks).isEmpty();
+
+        history.nodes.get(0).cutOffOrReconnect();
+        assertThat(history.nodes.get(0).index.await(List.of(NAME))).isNotDone();
     }
 
     private static final class Log {
@@ -159,10 +164,12 @@ class ValueOrderSimulationTest {
                     node.readRoutes();
                 } else if (choice < 10) node.publish();
                 else if (choice < 13) log.changeLeader(random.nextBoolean() ? node.id : PartitionImage.NO_LEADER);
+                else if (choice < 15) node.cutOffOrReconnect();
                 else if (choice < 45) node.read(log);
                 else runTask();
             }
             for (Log log : logs) if (log.leader == PartitionImage.NO_LEADER) log.changeLeader(0);
+            for (Node node : nodes) node.oldMetadata.clear();
             while (!tasks.isEmpty()) runTask();
             for (Node node : nodes) {
                 node.readRoutes();
@@ -218,6 +225,9 @@ class ValueOrderSimulationTest {
         CompletableFuture<Void> lastRound = completedFuture(null);
         long routesEnd;
 
+        /** Empty unless the node is cut off from the metadata. */
+        final Map<String, TopicImage> oldMetadata = new HashMap<>();
+
         Node(History history, int id) {
             this.history = history;
             this.id = id;
@@ -256,8 +266,20 @@ class ValueOrderSimulationTest {
             topics.set(routes().topics());
         }
 
+        void cutOffOrReconnect() {
+            if (oldMetadata.isEmpty()) TOPICS.forEach(name -> oldMetadata.put(name, topic(name)));
+            else oldMetadata.clear();
+        }
+
+        @Override
+        public boolean isMetadataConfirmed() {
+            return oldMetadata.isEmpty() || history.fault == Fault.PUBLISHES_WITH_OLD_METADATA;
+        }
+
         @Override
         public TopicImage topic(String name) {
+            TopicImage old = oldMetadata.get(name);
+            if (old != null) return old;
             List<Log> own = history.logs.stream()
                     .filter(log -> log.name.topic().equals(name))
                     .toList();
@@ -310,9 +332,10 @@ class ValueOrderSimulationTest {
         @Override
         public CompletionStage<Void> retry(Supplier<CompletionStage<Boolean>> attempt) {
             return attempt.get()
-                    .thenCompose(isDone -> isDone || history.fault == Fault.IGNORES_SILENT_LEADER
-                            ? completedFuture(null)
-                            : retry(attempt));
+                    .thenCompose(
+                            isDone -> isDone || (history.fault == Fault.IGNORES_SILENT_LEADER && oldMetadata.isEmpty())
+                                    ? completedFuture(null)
+                                    : history.later().thenCompose(paused -> retry(attempt)));
         }
 
         @Override

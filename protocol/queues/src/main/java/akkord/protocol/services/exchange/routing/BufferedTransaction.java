@@ -197,6 +197,7 @@ final class BufferedTransaction implements Transaction {
         private boolean hasDelayed;
         private long appendedBytes;
         private final List<QueueMessage> forSpace = new ArrayList<>(0);
+        private final Set<String> spaceTopics = new HashSet<>(0);
         private final boolean isAtomic = broker.context.metadata().image().allows(Feature.QUEUE_COMMITS);
 
         Commit(List<Publish> publishes, List<Append> appends, List<Settle> settlements) {
@@ -215,6 +216,8 @@ final class BufferedTransaction implements Transaction {
                             hasDelayed ? broker.routing.queueOfDelayed(session.name()) : completedFuture(null))
                     .thenCompose(checked -> broker.context.commit().apply(work))
                     .whenComplete((committed, failure) -> isInDoubt = failure == null || work.mayHaveTakenEffect())
+                    .thenCompose(committed -> all(spaceTopics.stream()
+                            .map(topic -> broker.context.space().get().confirmable(topic))))
                     .thenCompose(committed -> publishRest())
                     .thenCompose(stored ->
                             all(otherSettlements.stream().map(each -> each.consumer.settle(each.ids, each.outcome))))
@@ -281,6 +284,7 @@ final class BufferedTransaction implements Transaction {
             return all(forSpace.stream().map(message -> space.writable(message.record())))
                     .thenRun(() -> forSpace.forEach(message -> {
                         Space.Placed placed = space.place(message.record());
+                        spaceTopics.add(placed.partition().topic());
                         work.publishToPartition(placed.partition(), QueueMessage.of(placed.record()));
                     }));
         }

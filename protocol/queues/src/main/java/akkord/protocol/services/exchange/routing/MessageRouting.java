@@ -224,13 +224,15 @@ final class MessageRouting {
                     TopicPartition to = placed.partition();
                     Endpoint topic = Endpoint.topic(to.topic());
                     if (skips.test(topic)) return completedFuture(null);
-                    return forwarded.write(
-                            message.copyId(),
-                            new Destination(topic, null),
-                            () -> appendToTopic(
-                                    to.topic(),
-                                    OptionalInt.of(to.partition()),
-                                    QueueMessage.of(placed.record()).asCopy(message.copyId())));
+                    return forwarded
+                            .write(
+                                    message.copyId(),
+                                    new Destination(topic, null),
+                                    () -> appendToTopic(
+                                            to.topic(),
+                                            OptionalInt.of(to.partition()),
+                                            QueueMessage.of(placed.record()).asCopy(message.copyId())))
+                            .thenCompose(stored -> space.confirmable(to.topic()));
                 })
                 .exceptionallyCompose(failure -> message.copyId() == null ? notAsFull(failure) : failedFuture(failure))
                 .thenApply(stored -> Routed.UNROUTABLE)
