@@ -126,11 +126,14 @@ public final class QueryService {
     }
 
     private Source<QueryResponse, NotUsed> counted(Caller caller, Source<QueryResponse, NotUsed> query) {
+        // Each named live query makes the node look for the end of its checkpoints, and all of them start at once.
+        if (caller.node()) return query;
+        // Akka would log a thrown refusal as an error.
         if (!running.tryAcquire(caller))
-            throw new GrpcServiceException(Status.RESOURCE_EXHAUSTED.withDescription("this node runs "
+            return Source.failed(new GrpcServiceException(Status.RESOURCE_EXHAUSTED.withDescription("this node runs "
                     + context.settings().runningMax()
                     + " queries, as many as it may (akkord.grpc.query.running-max): ask again when one"
-                    + " has ended, or another node"));
+                    + " has ended, or another node")));
         return query.watchTermination((ignored, ended) -> {
             // Without an executor, Akka's stages start a thread for each callback on a machine with two cores.
             ended.whenCompleteAsync((done, failure) -> running.release(caller), Runnable::run);

@@ -6,6 +6,7 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.engine.TopicColumns;
+import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.Sql;
 import akkord.protocol.grpc.v1.SqlColumns;
 import akkord.protocol.grpc.v1.SqlDone;
@@ -93,6 +94,8 @@ public final class SqlService {
                         settings.live().namedMax(),
                         "akkord.sql.live.named-max"));
 
+        QueryTurns turns = new QueryTurns(
+                Math.max(1, context.system().settings().config().getInt("akkord.grpc.query.running-max") / 2));
         named = new NamedQueries(new LiveContext(
                 context.system(),
                 context.nodeId(),
@@ -110,7 +113,11 @@ public final class SqlService {
                         namedPool,
                         caller.caller(),
                         complete(caller, statement),
-                        reads(caller),
+                        reads(
+                                caller,
+                                request -> turns.inTurn(
+                                        caller.caller(),
+                                        caller.service(Query.class).query(request))),
                         NodeMemory.of(context.system()))));
         columns = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
@@ -216,12 +223,12 @@ public final class SqlService {
                 pool,
                 caller.caller(),
                 complete(caller, statement),
-                () -> reads(caller),
+                () -> reads(caller, request -> caller.service(Query.class).query(request)),
                 NodeMemory.of(context.system()));
     }
 
-    private TopicReads reads(CallerServices caller) {
-        return new TopicReads(context, caller, columns, settings.liveRecordBytesMax());
+    private TopicReads reads(CallerServices caller, Query search) {
+        return new TopicReads(context, caller, search, columns, settings.liveRecordBytesMax());
     }
 
     private RunStatement complete(CallerServices caller, RunStatement.Builder statement) {

@@ -59,6 +59,7 @@ final class TopicReads implements EngineCalls {
 
     private final SqlContext context;
     private final CallerServices caller;
+    private final Query search;
     private final Rights rights;
     private final long recordBytesMax;
     private final Cache<String, TopicColumns> columns;
@@ -68,10 +69,16 @@ final class TopicReads implements EngineCalls {
     private final Map<String, TopicId> ids = new ConcurrentHashMap<>();
 
     /** @param columns by topic id; shared by all statements */
-    TopicReads(SqlContext context, CallerServices caller, Cache<String, TopicColumns> columns, long recordBytesMax) {
+    TopicReads(
+            SqlContext context,
+            CallerServices caller,
+            Query search,
+            Cache<String, TopicColumns> columns,
+            long recordBytesMax) {
         this.recordBytesMax = recordBytesMax;
         this.context = context;
         this.caller = caller;
+        this.search = search;
         this.rights = context.rights(caller.caller());
         this.columns = columns;
     }
@@ -167,8 +174,7 @@ final class TopicReads implements EngineCalls {
     }
 
     private SinkQueueWithCancel<QueryResponse> open(NodeCall call, ActorSystem<?> system) {
-        SinkQueueWithCancel<QueryResponse> query = caller.service(Query.class)
-                .query(call.getQuery())
+        SinkQueueWithCancel<QueryResponse> query = search.query(call.getQuery())
                 .map(response -> call.getOnlyCounts() ? emptied(response) : response)
                 .runWith(Sink.<QueryResponse>queue().withAttributes(Attributes.inputBuffer(1, 1)), system);
         queries.put(call.getId(), query);
