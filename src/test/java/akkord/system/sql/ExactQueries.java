@@ -82,6 +82,14 @@ final class ExactQueries {
             SELECT * FROM json_each('{"a":1,"b":2}') WITH ORDINALITY e(k, v, n)
             SELECT t IS NULL, t IS NOT NULL, to_json(t), count(t) OVER () FROM generate_series(1, 3) n LEFT JOIN (VALUES (1, 1), (2, NULL)) t(a, b) ON a = n ORDER BY n
             SELECT timestamptz '2026-07-01 00:00Z' AT TIME ZONE z FROM unnest('{UTC+2,GMT-3,cet,MET,BST,EET,IST,WET,ART,NST,AST,ACT,CST,PST,EST,Etc/GMT+2}'::text[]) z
+            SELECT *, to_json(t), count(t) OVER () FROM generate_series(1, 2) n LEFT JOIN (SELECT NULL::int AS a) t ON n = 1 ORDER BY n
+            SELECT *, s::text, t::text FROM (SELECT NULL::int AS a) s FULL JOIN (SELECT NULL::int AS a) t USING (a) ORDER BY 2
+            SELECT to_json(t) FROM generate_series(1, 3) n LEFT JOIN LATERAL (SELECT nullif(n, 1) AS a WHERE n < 3) t ON true ORDER BY n
+            SELECT (SELECT t FROM (SELECT 1 AS a) t), (SELECT count(*) FROM (SELECT 5 AS a) t WHERE a = t) FROM (SELECT 5 AS t) o
+            SELECT * FROM generate_series(date '2026-03-29', '2026-03-30', interval '12 hours')
+            SELECT * FROM generate_series(date '2026-03-29', timestamp '2026-03-30', '1 day')
+            SELECT g FROM (SELECT date '2026-03-29' AS d) t, generate_series(d, (SELECT date '2026-03-30'), '1 day') g ORDER BY g
+            SELECT generate_series(1, 3) * 2, generate_series(date '2026-01-01', '2026-01-02', '1 day')::date, ARRAY(SELECT generate_series(1, 2))
             SELECT d, d::text, d::timestamp, to_json(d::timestamp) FROM (SELECT date '0001-01-01' - 1 AS d) t
             """;
 
@@ -103,6 +111,7 @@ final class ExactQueries {
             SELECT lag(1, 1, '1.4') OVER ()
             SELECT '{1.4}'::int[]
             SELECT 1 LIMIT '1.4'
+            SELECT ARRAY[1] = '[1.4]'
             """;
 
     private ExactQueries() {}

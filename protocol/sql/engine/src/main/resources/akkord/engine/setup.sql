@@ -177,10 +177,15 @@ CREATE MACRO pg_zone(name) AS coalesce(MAP {'CET': 'Etc/GMT-1', 'MET': 'Etc/GMT-
 -- DuckDB would read 03/04/26 as a day in the year 3.
 CREATE MACRO pg_year_first(value) AS CASE WHEN CAST(CASE WHEN typeof(value) = 'VARCHAR' AND regexp_matches(CAST(value AS VARCHAR), '^\s*\d\d?[-/ ]')
     THEN 'a date without a four-digit year at its start' END AS DATE) IS NULL THEN value END;
+-- The same check for a cast to a timestamp. It also counts the texts that PostgreSQL would round up to the next microsecond.
+CREATE MACRO pg_timestamp_text(value, counter) AS CASE WHEN CAST(CASE WHEN typeof(value) = 'VARCHAR'
+    AND regexp_matches(CAST(value AS VARCHAR), '^(\s*\d\d?[-/ ]|[^.]*\.\d{6}[5-9])')
+    THEN akkord_timestamp_fault(CAST(value AS VARCHAR), counter) END AS DATE) IS NULL THEN value END;
+CREATE MACRO pg_series_start(start, stop) AS cast_to_type(start, replace_type(coalesce(start, stop), NULL::DATE, NULL::TIMESTAMPTZ));
 CREATE MACRO pg_field_types(fields) AS json_type(to_json(pg_json_as_text(fields)), '$.*');
 CREATE MACRO pg_row_is_null(fields) AS coalesce(list_distinct(pg_field_types(fields)) = ['NULL'], true);
 CREATE MACRO pg_row_is_not_null(fields) AS coalesce(NOT list_contains(pg_field_types(fields), 'NULL'), false);
-CREATE MACRO pg_row_or_null(fields) AS CASE WHEN NOT pg_row_is_null(fields) THEN fields END;
+CREATE MACRO pg_row_or_null(fields, is_present) AS CASE WHEN is_present THEN fields END;
 CREATE MACRO pg_unpadded(text, length) AS rtrim(text, ' ');
 CREATE MACRO pg_padded(text, length) AS rpad(text, length, ' ');
 CREATE MACRO pg_slice_bound(index) AS CASE WHEN index < 0 THEN 0 ELSE index END;
@@ -188,6 +193,7 @@ CREATE MACRO pg_subscript(index) AS CASE WHEN typeof(index) LIKE '%INT%' AND CAS
 -- The inner cast fails for a text with a fraction, which DuckDB would round. Unlike error(), it is allowed inside try().
 CREATE MACRO pg_whole(value) AS CASE WHEN CAST(CASE WHEN typeof(value) LIKE 'VARCHAR%' AND regexp_matches(CAST(value AS VARCHAR), '\.\d*[1-9]|[eE]-')
     THEN CAST(value AS VARCHAR) || ' (not a whole number)' END AS BIGINT) IS NULL THEN value END;
+CREATE MACRO pg_whole_beside(value, other) AS CASE WHEN regexp_matches(typeof(other), 'INT(EGER)?$') THEN pg_whole(value) ELSE value END;
 
 -- Functions of PostgreSQL that DuckDB lacks or names otherwise.
 CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, characters);

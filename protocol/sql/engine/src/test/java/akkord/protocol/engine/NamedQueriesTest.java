@@ -1,6 +1,7 @@
 package akkord.protocol.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.grpc.engine.LiveWork;
 import akkord.protocol.grpc.v1.FetchedRecord;
@@ -504,6 +505,20 @@ class NamedQueriesTest {
 
         assertThat(node.read("out"))
                 .containsExactly("{'m':true,'d':'[1,2]'}", "{'m':true,'d':'[1,2]'}", "{'m':['a'],'d':'[1, 2]'}");
+    }
+
+    @Test
+    void aTableWithRollupNeedsAKeyThatTellsItsTotalFromTheGroupOfNull() {
+        node.write("t", "1={'g':'a'}", "2={'g':null}");
+        NamedQuery query = new NamedQuery(
+                node,
+                "SELECT json_build_array(grouping(g), g)::text AS id, g, count(*) AS n FROM latest.t GROUP BY ROLLUP (g)");
+        assertThatThrownBy(query::run).hasMessageContaining("needs a key");
+
+        query.statement.getTargetBuilder().setKeyColumn("id");
+        query.run();
+
+        assertThat(node.rows("SELECT g, n FROM out")).containsExactlyInAnyOrder("a|1", "null|1", "null|2");
     }
 
     @ParameterizedTest

@@ -123,6 +123,8 @@ class QueriesTest {
             (ARRAY[1] || '{2}') IS NULL; write ARRAY; f
             'ab'::bytea = '\\x6162'; need a cast; f
             '03/04/26'::date; four-digit year; 0003-04-26
+            x = '1.4'::text FROM generate_series(1, 1) x; not a whole number; t
+            0x10; must be decimal; 0
             x'1f'; bit strings; \\x1f
             "S" FROM t; column "S" does not exist; a
             """)
@@ -163,6 +165,12 @@ class QueriesTest {
             ARRAY['a'::char(2)]; {a}; trailing spaces
             '{"a":1}'::json->'$.a'; 1; as a path
             pg_typeof('a'); varchar; DuckDB's name
+            1e-1 + 2e-1; 0.30000000000000004; exponent
+            'a'::char(2) = 'a '::varchar; f; spaces of a varchar
+            '10:00:00.1234567'::time; 10:00:00.123456; beyond microseconds
+            ('2026-01-01 10:00:00.123456' || 7)::timestamp; 2026-01-01 10:00:00.123456; beyond microseconds
+            make_date(2026, 1, 1) EXCEPT SELECT '2026-1-1'; 2026-01-01; into text
+            j FROM (SELECT 5 AS t) o, LATERAL (SELECT to_json(t) AS j FROM (SELECT 1 AS a) t) s; {"a":1}; another alias
             """)
     void aResultThatStaysAsInEarlierReleasesGetsANotice(String select, String result, String notice) {
         assertThat(node.rows("SELECT " + select)).containsExactly(result);

@@ -11,6 +11,8 @@ public final class RareForms {
     private RareForms() {}
 
     public static void check(String statement, Consumer<String> notices) {
+        boolean hasChar = false;
+        boolean hasVarchar = false;
         for (Tokens in = new Tokens(statement); !in.atEnd(); in.next()) {
             boolean hasArguments = in.peek(1).is("(");
             boolean isType =
@@ -33,7 +35,30 @@ public final class RareForms {
                         "a real is compared and computed in single precision, also where PostgreSQL uses double precision; write float8");
             if (isType && in.peek(0).is("bpchar") && !hasArguments)
                 notices.accept("the trailing spaces of a bpchar count, unlike in PostgreSQL; write char(n) or text");
+            // DuckDB reads 0x10 as 0 with the alias x10.
+            if (in.peek(0).text().equals("0")
+                    && in.peek(0).end() == in.peek(1).start()
+                    && in.peek(1).text().matches("(?i)[xob][_\\p{XDigit}]+"))
+                throw refusal(in, "a number must be decimal; write 16 or '0x10'::int");
+            if (isUncastExponent(in))
+                notices.accept(
+                        "a number with an exponent is double precision, and numeric in PostgreSQL; write all its digits, or cast it, as in 1e6::float8");
+            boolean mayBeType = isType || in.peek(-1).is("as") || hasArguments;
+            hasChar |= mayBeType
+                    && in.peek(0).isAny("char", "character", "bpchar")
+                    && !in.peek(1).is("varying");
+            hasVarchar |= mayBeType && (in.peek(0).is("varchar") || in.peek(1).is("varying"));
         }
+        if (hasChar && hasVarchar)
+            notices.accept(
+                    "the trailing spaces of a varchar count when it is compared with a char(n), unlike in PostgreSQL; cast both to char(n) or to text");
+    }
+
+    private static boolean isUncastExponent(Tokens in) {
+        return in.peek(0).kind() == Token.Kind.NUMBER
+                && in.peek(0).text().matches("[\\d.]+[eE].+")
+                && !in.peek(1).is("::")
+                && !in.peek(-2).is("cast");
     }
 
     private static boolean isString(Token token) {

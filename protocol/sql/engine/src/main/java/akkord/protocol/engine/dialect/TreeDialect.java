@@ -35,6 +35,9 @@ public final class TreeDialect {
     private static final Set<String> SCALARS_IN_FROM = Set.of(
             "string_to_array", "parse_ident", "current_schema", "current_schemas", "current_setting", "version", "now");
     private static final Pattern PATH_STEP = Pattern.compile("\\.(\\w+)|\\[(\\d{1,9})]");
+    private static final Pattern TIME_THAT_ROUNDS_UP = Pattern.compile("[-\\d T]+:\\d\\d:\\d\\d\\.\\d{6}[5-9]");
+    private static final Pattern TAKES_LIST = Pattern.compile(
+            "unnest|list.*|array_.*|ARRAY_(EXTRACT|SLICE)|LAMBDA|len|length|cardinality|contains|apply|filter|reduce");
     private static final int PATH_CHARS_MAX = 200;
 
     /** These functions of DuckDB read the numbers of a document as doubles. */
@@ -87,6 +90,8 @@ public final class TreeDialect {
                 name((ObjectNode) item, UNNAMED);
         JsonbDialect jsonb = new JsonbDialect(duck);
         if (!isLegacy) {
+            for (JsonNode select : Trees.all(query, node -> node.has("select_list")))
+                unnestSeries(select.path("select_list"));
             new RowDialect(duck).translate(query);
             new RegexDialect(duck).translate(query);
             jsonb.translate(query);
@@ -105,6 +110,14 @@ public final class TreeDialect {
         elementsByAlias(query);
         Trees.all(query, node -> Trees.isTable(node) && Trees.type(node).equals("TABLE_FUNCTION"))
                 .forEach(TreeDialect::nameSingleColumn);
+    }
+
+    /** In a select list {@code generate_series} gives rows. It stays DuckDB's list as the argument of a function for lists. */
+    private void unnestSeries(JsonNode node) {
+        if (Trees.functionName(node).equals("generate_series")
+                && node.path("children").size() > 1) wrap((ObjectNode) node, "unnest");
+        else if (!Trees.isQuery(node)
+                && !TAKES_LIST.matcher(Trees.operation(node)).matches()) node.forEach(this::unnestSeries);
     }
 
     private static String length(String textType) {
@@ -220,6 +233,10 @@ public final class TreeDialect {
     private void translateExpression(ObjectNode expression) {
         if (Trees.is(expression, "COLUMN_REF")) translateColumn(expression);
         if (Trees.is(expression, "CAST")) translateCast(expression);
+        if (!isLegacy
+                && TIME_THAT_ROUNDS_UP
+                        .matcher(Trees.literal(expression).orElse(""))
+                        .lookingAt()) notices.accept(DuckSession.CUT_TIME_NOTICE);
         if (expression.path("subquery_type").asText().equals("ANY"))
             anyOfArray(expression.at("/subquery/node/select_list/0"));
         if (Trees.type(expression).equals("ARRAY_EXTRACT") && !isText(expression.at("/children/1")))
@@ -257,6 +274,7 @@ public final class TreeDialect {
                         "(SELECT oid, definition FROM pg_views JOIN pg_class ON relname = viewname WHERE schemaname = 'public')");
             case "to_regtype" ->
                 lookUp(expression, "(SELECT DISTINCT unnest([typname, format_type(oid, -1)]), oid FROM pg_type)");
+            case "generate_series" -> typeSeries(expression.path("children"));
             case "sum" -> typeSum(expression);
             // DuckDB's are bigints, whose sum is numeric and would be divided with a fraction.
             case "length", "char_length", "character_length", "octet_length", "position", "strpos" ->
@@ -427,12 +445,8 @@ public final class TreeDialect {
                 && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
             wrap(value, "pg_whole");
         String type = cast.at("/cast_type/type_info/expr/type_name").asText();
-        if (!isLegacy
-                && !cast.path("try_cast").asBoolean()
-                && (type.isEmpty() ? cast.at("/cast_type/id").asText() : type).matches("(?i)date|timestamp.*")
-                && !Trees.literal(value).orElse("").matches("\\d{4}.*")
-                && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
-            wrap(value, "pg_year_first");
+        if (!isLegacy && !cast.path("try_cast").asBoolean())
+            checkTimeText(value, type.isEmpty() ? cast.at("/cast_type/id").asText() : type);
         if (type.matches("(" + TokenDialect.LIMITED_TEXT + "|" + TokenDialect.PADDED_TEXT + ")\\d+")) {
             asText(value);
             ObjectNode cut = duck.parseExpression("\"left\"(CAST(1 AS VARCHAR), " + length(type) + ")");
@@ -454,6 +468,28 @@ public final class TreeDialect {
             check.withArrayProperty("children").set(0, value);
             cast.set("child", check);
         }
+    }
+
+    /** Checks the operand of a cast to a date or a time. */
+    private void checkTimeText(ObjectNode value, String type) {
+        if (!type.matches("(?i)date|time(stamp.*)?")
+                || Trees.literal(value).orElse("").matches("\\d{4}.*|\\d+:.*")
+                || Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR"))) return;
+        if (type.equalsIgnoreCase("date")) wrap(value, "pg_year_first");
+        else wrap(duck, value, "pg_timestamp_text", duck.cutTimeCounter());
+    }
+
+    /** In PostgreSQL a series between two dates has a time zone. */
+    private void typeSeries(JsonNode arguments) {
+        if (isLegacy
+                || arguments.size() != 3
+                || arguments.at("/2/value/value").isNumber()
+                || (isText(arguments.get(0)) && isText(arguments.get(1)))) return;
+        // Beside a column or a subquery, DuckDB would take a quoted step for a text.
+Trees.literal(arguments.get(2)).filter(step -> step.matches(".*[a-zA-Z:].*"))
+ .ifPresent(step -> Trees.replace((ObjectNode) arguments.get(2), duck.parseExpression(Lexer.quoteString(step) + "::INTERVAL")));
+wrap((ObjectNode) arguments.get(0), "pg_series_start");
+        arguments.get(0).withArrayProperty("children").add(arguments.get(1).<JsonNode>deepCopy());
     }
 
     /** {@code user} stays a column, because many topics have such a field. */

@@ -81,6 +81,9 @@ public final class Database {
         define(
                 "akkord_decimal",
                 (operation, handle) -> Decimals.compute(operation, () -> scans.count(Long.parseLong(handle), 0)));
+        define(
+                "akkord_timestamp_fault",
+                (text, handle) -> TimeText.fault(text, () -> scans.count(Long.parseLong(handle), 0)));
         define("akkord_plain_number", (number, unused) -> Decimals.plain(number));
         define("akkord_long_number", (json, handle) -> {
             if (JsonText.hasLongNumber(json)) scans.count(Long.parseLong(handle), 0);

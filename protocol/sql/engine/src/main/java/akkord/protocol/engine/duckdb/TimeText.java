@@ -4,13 +4,24 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Corrects DuckDB's text of historical dates and times. */
+/** Corrects DuckDB's text of historical dates and times, and finds texts that it reads otherwise than PostgreSQL. */
 final class TimeText {
     private static final String ERA = " (BC)";
     private static final Pattern ZONED = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)( \\(BC\\))? ([\\d:.]+)([-+][\\d:]+)");
 
+    private static final Pattern YEAR_NOT_FIRST = Pattern.compile("\\s*\\d\\d?[-/ ]");
+    private static final Pattern ROUNDS_UP = Pattern.compile("\\.\\d{6}[5-9]");
+
     private TimeText() {}
+
+    /** Returns why the text is refused as a timestamp, or null. @param onCut runs if DuckDB cuts digits that PostgreSQL rounds up */
+    static @Nullable String fault(String text, Runnable onCut) {
+        if (YEAR_NOT_FIRST.matcher(text).lookingAt()) return "a date without a four-digit year at its start";
+        if (ROUNDS_UP.matcher(text).find()) onCut.run();
+        return null;
+    }
 
     static String withEraLast(String time) {
         return time.contains(ERA) ? time.replace(ERA, "") + " BC" : time;

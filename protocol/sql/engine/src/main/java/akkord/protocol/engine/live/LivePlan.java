@@ -252,6 +252,10 @@ final class LivePlan {
         JsonNode select = query;
         while (select.has("select_list") && !selects.isAggregated(select))
             select = select.at("/from_table/subquery/node");
+        if (keyColumn.isEmpty() && select.path("group_sets").size() > 1)
+            throw LiveRules.refusal(
+                    "with ROLLUP, CUBE or GROUPING SETS needs a key that tells a total from the group of NULL",
+                    "For ROLLUP (a, b), select json_build_array(grouping(a, b), a, b)::text AS id, and write WITH (key = 'id').");
         List<String> names = new ArrayList<>();
         if (!keyColumn.isEmpty() || !select.has("select_list")) names.add(keyColumn.isEmpty() ? "_key" : keyColumn);
         else
@@ -292,6 +296,7 @@ final class LivePlan {
                 .hashString(
                         shape.toString()
                                 .replace(", " + duck.roundingCounter() + ")", ")")
+                                .replace(", " + duck.cutTimeCounter() + ")", ")")
                                 .replace(", " + duck.inexactCounter() + ")", ")"),
                         UTF_8)
                 .toString();

@@ -11,6 +11,7 @@ import akkord.protocol.engine.topic.RecordColumn;
 import akkord.protocol.engine.topic.TopicTable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -141,6 +142,14 @@ final class ColumnNames {
     private final WholeRows rows;
     private final TableColumns tableColumns;
     private final Rules rules;
+    private final Consumer<String> notices;
+
+    /** The scopes with the results of a SELECT, which its own expressions do not see in PostgreSQL. */
+    private final Set<List<Column>> resultScopes = Sets.newIdentityHashSet();
+
+    /** The scopes that a subquery sees in PostgreSQL only with LATERAL. The tree does not have that word. */
+    private final Set<List<Column>> lateralScopes = Sets.newIdentityHashSet();
+
     /** The right sides of USING, which a star leaves out. */
     private final Set<Column> merged = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
@@ -162,15 +171,16 @@ final class ColumnNames {
 
     private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics, Rules rules, Consumer<String> notices) {
         arithmetic = new JsonArithmetic(duck);
-        quoted = new QuotedLiterals(duck, arithmetic);
+        quoted = new QuotedLiterals(duck, arithmetic, origins);
         padded = new PaddedTexts(duck, origins, notices);
         arrays = new NestedArrays(duck, origins);
         stars = new JoinStars(duck, notices);
-        rows = new WholeRows(duck, notices);
+        rows = new WholeRows(duck);
         tableColumns = new TableColumns(duck);
         jsonb = new JsonbValues(duck);
         clauses = new JsonbClauses(duck, jsonb, rules.isLive());
         this.rules = rules;
+        this.notices = notices;
         this.duck = duck;
         this.topics = topics;
     }
@@ -196,16 +206,18 @@ final class ColumnNames {
                 names.hasDivision,
                 names.arithmetic.mayBeBinary(),
                 names.arithmetic.hasUntypedQuotient(),
+                names.quoted.hasUntypedLiteral(),
                 names.tableColumns,
                 plan -> names.padded.padResult(plan, result));
     }
 
-    /** Whether the query divides a JSON number, {@link JsonArithmetic#mayBeBinary} and {@link JsonArithmetic#hasUntypedQuotient}, and the
-     * rewrites that must wait until the topics are replaced. */
+    /** Whether the query divides a JSON number, {@link JsonArithmetic#mayBeBinary}, {@link JsonArithmetic#hasUntypedQuotient},
+     * {@link QuotedLiterals#hasUntypedLiteral}, and the rewrites that must wait until the topics are replaced. */
     record Findings(
             boolean hasDivision,
             boolean mayBeBinary,
             boolean hasUntypedQuotient,
+            boolean hasUntypedLiteral,
             TableColumns tableColumns,
             UnaryOperator<Plan> padding) {}
 
@@ -267,7 +279,7 @@ final class ColumnNames {
         List<JsonNode> values = column.jsonb().sources();
         if (rules.isLegacy()) return column;
         padded.trimLiterals(values);
-        quoted.castToTypeOf(origins.of(values), values);
+        quoted.castToCommonType(values);
         if (!quoted.unify(values)) return column;
         Representation common = values.stream().map(arithmetic::of).reduce(Representation.UNTYPED, Representation::and);
         return new Column(column.table(), column.name(), column.column(), column.isJsonNumber(), common)
@@ -285,6 +297,7 @@ final class ColumnNames {
         List<Column> from = from(query.path("from_table"), outer, ctes);
         if (!rules.isLegacy()) stars.expand((ObjectNode) query);
         List<Column> result = new ArrayList<>();
+        resultScopes.add(result);
         List<List<Column>> scopes = within(from, within(result, outer));
         for (JsonNode item : query.path("select_list")) {
             Optional<Column> source = find(item, scopes);
@@ -307,6 +320,7 @@ final class ColumnNames {
                 expression(clause.getValue(), scopes, ctes);
         modifier(query.path("modifiers"), result, scopes, ctes);
         clauses.select(query, from, result);
+        rows.addMarkers(query, query.path("from_table"));
         return result;
     }
 
@@ -361,7 +375,9 @@ final class ColumnNames {
         List<Column> columns = new ArrayList<>();
         if (Trees.type(table).equals("JOIN")) {
             columns.addAll(from(table.path("left"), outer, ctes));
-            List<Column> right = from(table.path("right"), within(List.copyOf(columns), outer), ctes);
+            List<Column> left = List.copyOf(columns);
+            lateralScopes.add(left);
+            List<Column> right = from(table.path("right"), within(left, outer), ctes);
             joinByName(table, columns, right);
             rows.addJoin(table, columns, right);
             columns.addAll(right);
@@ -457,6 +473,7 @@ final class ColumnNames {
             columns.replaceAll(column -> {
                 JsonNode source = tableColumns.add(table, column.column());
                 assign(source, column);
+                quoted.addColumn(table, source);
                 jsonb.set(source, column.jsonb().kind());
                 return column.with(jsonb.valueOf(source));
             });
@@ -502,6 +519,7 @@ final class ColumnNames {
         }
         for (JsonNode child : node) expression(child, scopes, ctes);
         if (!(node instanceof ObjectNode expression) || !node.has("class")) return;
+        if (!rules.isLegacy()) qualifyOuterColumn(expression, scopes);
         Optional<Column> column = find(node, scopes);
         column.ifPresent(found -> checkCase(node, found, scopes));
         if (column.isPresent() && !column.get().column().equalsIgnoreCase(Trees.columnName(node)))
@@ -531,6 +549,23 @@ final class ColumnNames {
         }
         if (List.of(TreeDialect.TEXT, TreeDialect.OUTPUT).contains(Trees.functionName(node))
                 && jsonNumbers.contains(node.at("/children/0"))) expression.put("function_name", "pg_json_number_text");
+    }
+
+    /** If a table and a column of an enclosing query have one name, PostgreSQL takes the column and DuckDB the table. */
+    private void qualifyOuterColumn(ObjectNode reference, List<List<Column>> scopes) {
+        if (WholeRows.fields(reference, scopes).isEmpty()
+                || find(reference, scopes).isPresent()) return;
+        for (List<Column> scope : scopes) {
+            Optional<Column> outer = find(reference, List.of(scope));
+            if (outer.isEmpty() || resultScopes.contains(scope)) continue;
+            String table = outer.get().table();
+            if (lateralScopes.contains(scope) || table.isEmpty() || table.equalsIgnoreCase(Trees.columnName(reference)))
+                notices.accept(
+                        "\"" + Trees.columnName(reference)
+                                + "\" is read as a table's row, but a column outside its subquery has that name too; give the table another alias");
+            else reference.withArrayProperty("column_names").insert(0, table);
+            return;
+        }
     }
 
     /** Handles the name of a table as a value, which is a row of its columns. */

@@ -63,6 +63,7 @@ public final class Planner {
 
     private boolean needsWideJsonEach;
     private boolean mayMisreadLiterals;
+    private boolean hasUntypedLiteral;
     private boolean needsIntegers;
     private boolean checksLiterals;
     private boolean hasDivision;
@@ -208,6 +209,7 @@ public final class Planner {
                         isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames)),
                 differences::add);
         mayMisreadLiterals = !isLegacy && Trees.any(query, QuotedLiterals::needsCheck);
+        hasUntypedLiteral = found.hasUntypedLiteral();
         hasDivision = found.hasDivision();
         mayBeBinary = found.mayBeBinary();
         hasDecimals = Trees.any(query, ImplicitRounding::isDecimal)
@@ -225,10 +227,13 @@ public final class Planner {
     public List<DuckSession.Column> describe(String sql) {
         List<DuckSession.Column> columns = duck.describe(sql);
         if (checksLiterals) QuotedConstants.check(duck, sql);
-        JsonNode plan = hasDecimals || mayDivideDecimals || mayMisreadLiterals
+        JsonNode plan = hasDecimals || mayDivideDecimals || mayMisreadLiterals || hasUntypedLiteral
                 ? ImplicitRounding.plan(duck, sql)
                 : Trees.object();
         if (mayMisreadLiterals) QuotedLiterals.check(plan);
+        if (hasUntypedLiteral && QuotedLiterals.turnsColumnIntoText(plan))
+            differences.add(
+                    "a quoted value turns its column of UNION, INTERSECT or EXCEPT into text, unlike in PostgreSQL; cast it, as in '2026-01-01'::date");
         for (DuckSession.Column column : columns)
             if (!isLegacy
                     && !writesRecords

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.plan;
 
+import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.plan.JsonArithmetic.Representation;
@@ -7,9 +8,11 @@ import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -17,13 +20,35 @@ import java.util.regex.Pattern;
  * integer. A JSON number is a decimal, even if its column has only whole numbers so far. Other quoted literals that DuckDB
  * would misread are handled here too.
  */
-record QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic) {
+final class QuotedLiterals {
     private static final Pattern NUMBER =
             Pattern.compile("\\s*[-+]?(\\d{1,400}(\\.\\d{0,400})?|\\.\\d{1,400})([eE][-+]?\\d{1,3})?\\s*");
     private static final Pattern HAS_COMMON_TYPE = Pattern.compile(
             "COMPARE_.*|CASE_EXPR|OPERATOR_COALESCE|ARRAY_CONSTRUCTOR|list_value|nullif|greatest|least|[-+*/%]|//|mod");
     /** In PostgreSQL these give no integer for a bigint. */
     private static final Pattern GIVES_NUMERIC = Pattern.compile("sum|div|sign|round|trunc|floor|ceil|ceiling");
+
+    private static final Pattern MAY_BE_TIME_OR_BOOLEAN =
+            Pattern.compile("(?is).*\\d.*|t|f|true|false|y|n|yes|no|on|off|-?infinity|epoch|now|today");
+
+    private final DuckSession duck;
+    private final JsonArithmetic arithmetic;
+    private final Origins origins;
+
+    /** The columns of table functions that may be integers. */
+    private final Set<JsonNode> generated = Sets.newIdentityHashSet();
+
+    private boolean hasUntypedLiteral;
+
+    QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic, Origins origins) {
+        this.duck = duck;
+        this.arithmetic = arithmetic;
+        this.origins = origins;
+    }
+
+    void addColumn(JsonNode table, JsonNode column) {
+        if (Trees.functionName(table.path("function")).matches("generate_series|range|unnest")) generated.add(column);
+    }
 
     /** Its operands must have been rewritten before. */
     void rewrite(JsonNode expression) {
@@ -36,6 +61,26 @@ record QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic) {
                 && operands.stream()
                         .anyMatch(operand -> !Trees.is(operand, "CONSTANT")
                                 && arithmetic.of(operand).isText())) operands.forEach(arithmetic::allowFraction);
+        if (operation.startsWith("COMPARE_") && !generated.isEmpty()) refuseFractions(operands);
+    }
+
+    /** Fails a text with a fraction beside an integer from a table function, whose type only DuckDB knows. */
+    private void refuseFractions(List<JsonNode> operands) {
+        JsonNode number = operands.stream()
+                .filter(operand -> arithmetic.of(operand) == Representation.OTHER
+                        && origins.of(List.copyOf(Trees.all(operand, part -> Trees.is(part, "COLUMN_REF")))).stream()
+                                .anyMatch(generated::contains))
+                .findFirst()
+                .orElse(null);
+        if (number == null
+                || operands.stream()
+                        .anyMatch(operand ->
+                                Trees.any(operand, part -> Trees.is(part, "PARAMETER") || Trees.isQuery(part)))) return;
+        for (JsonNode text : operands)
+            if (!Trees.is(text, "CONSTANT") && arithmetic.of(text).isText()) {
+                TreeDialect.wrap(duck, (ObjectNode) text, "pg_whole_beside");
+                text.withArrayProperty("children").add(Trees.copy(number));
+            }
     }
 
     /** Makes numbers of the quoted numbers in a column of a set operation or of VALUES, if the column has a number. Returns whether it did. */
@@ -46,8 +91,8 @@ record QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic) {
     }
 
     /** Casts the quoted literals in such a column to its time or boolean type. DuckDB would turn the whole column into text. */
-    void castToTypeOf(List<JsonNode> origins, List<JsonNode> column) {
-        Optional<String> type = origins.stream()
+    void castToCommonType(List<JsonNode> column) {
+        Optional<String> type = origins.of(column).stream()
                 .map(origin -> Trees.columnName(origin).equals("_timestamp")
                         ? "TIMESTAMPTZ"
                         : origin.at("/cast_type/type_info/expr/type_name")
@@ -55,6 +100,13 @@ record QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic) {
                                         .asText(origin.at("/value/type/id").asText())))
                 .filter(name -> name.matches("(?i)boolean|date|interval|uuid|time(stamp)?(tz| with time zone)?"))
                 .findFirst();
+        hasUntypedLiteral |= type.isEmpty()
+                && column.stream().anyMatch(value -> arithmetic.of(value) == Representation.OTHER)
+                && column.stream()
+                        .anyMatch(value -> Trees.isString(value)
+                                && MAY_BE_TIME_OR_BOOLEAN
+                                        .matcher(value.at("/value/value").asText())
+                                        .matches());
         for (JsonNode value : column)
             if (type.isPresent() && Trees.isString(value)) {
                 String cast = "CAST(" + duck.printExpression(value) + " AS " + type.get() + ")";
@@ -62,6 +114,23 @@ record QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic) {
                 if (duck.value("SELECT TRY_" + cast) != null)
                     Trees.replace((ObjectNode) value, duck.parseExpression(cast));
             }
+    }
+
+    /** Whether {@link #castToCommonType} has left a literal beside values of an unknown type. */
+    boolean hasUntypedLiteral() {
+        return hasUntypedLiteral;
+    }
+
+    /** Whether a set operation turns a column of another type into text. @param plan from {@link ImplicitRounding#plan} */
+    static boolean turnsColumnIntoText(JsonNode plan) {
+        for (JsonNode operation : Trees.all(plan, node -> Trees.type(node).matches("LOGICAL_(UNION|EXCEPT|INTERSECT)")))
+            for (JsonNode branch : operation.path("children"))
+                for (JsonNode column : branch.path("expressions"))
+                    if (Trees.type(column).equals("OPERATOR_CAST")
+                            && ImplicitRounding.isImplicit(column)
+                            && column.at("/return_type/id").asText().equals("VARCHAR")
+                            && !column.at("/arguments/0/id").asText().matches("VARCHAR|.*NULL.*")) return true;
+        return false;
     }
 
     private boolean unquote(List<JsonNode> values, List<JsonNode> quoted) {
@@ -102,6 +171,14 @@ record QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic) {
             if (ImplicitRounding.isImplicit(cast)
                     && cast.at("/return_type/id").asText().matches(".*INT(EGER)?")
                     && hasFraction(cast.at("/children/0"))) throw refusal(cast.at("/children/0"));
+            if (ImplicitRounding.isImplicit(cast)
+                    && isListWithFraction(cast.at("/children/0"))
+                    && Trees.any(
+                            cast.path("return_type"),
+                            type -> type.path("id").asText().matches(".*INT(EGER)?")))
+                throw new SqlFailure(
+                        SqlState.INVALID_TEXT_REPRESENTATION,
+                        "a quoted array with a fraction stands beside an array of integers; write ARRAY[1.5]");
             if (cast.at("/return_type/id").asText().equals("BLOB") && isHexadecimal(cast.at("/children/0")))
                 throw new SqlFailure(
                         SqlState.FEATURE_NOT_SUPPORTED,
@@ -111,7 +188,12 @@ record QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic) {
 
     /** Whether the node is a literal that {@link #check} may refuse. */
     static boolean needsCheck(JsonNode node) {
-        return hasFraction(node) || isHexadecimal(node);
+        return hasFraction(node) || isHexadecimal(node) || isListWithFraction(node);
+    }
+
+    private static boolean isListWithFraction(JsonNode node) {
+        return Trees.isString(node)
+                && node.at("/value/value").asText().matches("(?s)\\s*\\[[^{]*(\\.0*[1-9]|\\d[eE]-).*");
     }
 
     private static boolean isHexadecimal(JsonNode node) {

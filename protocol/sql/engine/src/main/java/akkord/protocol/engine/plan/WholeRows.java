@@ -7,26 +7,30 @@ import akkord.protocol.engine.plan.ColumnNames.Column;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** Rewrites the name of a table as a value. In DuckDB that row is never NULL, not even where an outer join has found no partner. */
 final class WholeRows {
     private final DuckSession duck;
-    private final Consumer<String> notices;
-    private final Set<Column> optional = Sets.newIdentityHashSet();
+    /** For each column, the innermost side of an outer join that may lack its row. */
+    private final Map<Column, JsonNode> optional = new IdentityHashMap<>();
+
+    /** For each such side whose row is used, the name of a column that is NULL only if the row is missing. */
+    private final Map<JsonNode, String> markers = new IdentityHashMap<>();
+
     private final Set<JsonNode> rows = Sets.newIdentityHashSet();
 
-    WholeRows(DuckSession duck, Consumer<String> notices) {
-        this.notices = notices;
+    WholeRows(DuckSession duck) {
         this.duck = duck;
     }
 
     void addJoin(JsonNode join, List<Column> left, List<Column> right) {
         String kind = join.path("join_type").asText();
-        if (kind.matches("RIGHT|FULL|OUTER")) optional.addAll(left);
-        if (kind.matches("LEFT|FULL|OUTER")) optional.addAll(right);
+        if (kind.matches("RIGHT|FULL|OUTER")) left.forEach(column -> optional.putIfAbsent(column, join.path("left")));
+        if (kind.matches("LEFT|FULL|OUTER")) right.forEach(column -> optional.putIfAbsent(column, join.path("right")));
     }
 
     /** Returns the columns of the table that the node names, or none. */
@@ -44,12 +48,29 @@ final class WholeRows {
 
     void rewriteRow(ObjectNode row, List<Column> fields) {
         rows.add(row);
-        if (!optional.containsAll(fields)) return;
-        TreeDialect.wrap(duck, row, "pg_row_or_null");
-        // The offset of a record is never NULL.
-        if (fields.stream().noneMatch(field -> field.column().equals("_offset")))
-            notices.accept(
-                    "in an outer join, a row whose fields are all NULL is taken for a missing row; name its columns");
+        JsonNode side = optional.get(fields.get(0));
+        if (side == null) return;
+        markers.putIfAbsent(side, "__present_" + markers.size());
+        TreeDialect.wrap(duck, row, "pg_row_or_null", markers.getOrDefault(side, ""));
+    }
+
+    /** Joins the markers to the tables of a SELECT, and hides them from its stars. Its expressions must have been rewritten before. */
+    void addMarkers(JsonNode select, JsonNode join) {
+        if (!Trees.type(join).equals("JOIN")) return;
+        for (String name : List.of("left", "right")) {
+            JsonNode side = join.path(name);
+            addMarkers(select, side);
+            String marker = markers.get(side);
+            if (marker == null) continue;
+            ObjectNode marked = duck.parse("FROM t JOIN (SELECT true AS " + marker + ") " + marker + " ON true")
+                    .withObjectProperty("from_table");
+            marked.set("left", side);
+            ((ObjectNode) join).set(name, marked);
+            for (JsonNode item : select.path("select_list"))
+                if (Trees.is(item, "STAR")
+                        && item.path("relation_name").asText().isEmpty())
+                    item.withArrayProperty("exclude_list").add(marker);
+        }
     }
 
     /** IS NULL and IS NOT NULL test all fields of a row. */
