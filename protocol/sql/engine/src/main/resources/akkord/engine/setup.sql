@@ -195,6 +195,13 @@ CREATE MACRO pg_whole(value) AS CASE WHEN CAST(CASE WHEN typeof(value) LIKE 'VAR
     THEN CAST(value AS VARCHAR) || ' (not a whole number)' END AS BIGINT) IS NULL THEN value END;
 CREATE MACRO pg_whole_beside(value, other) AS CASE WHEN regexp_matches(typeof(other), 'INT(EGER)?$') THEN pg_whole(value) ELSE value END;
 
+-- NestedMacros calls these.
+CREATE MACRO pg_text_once(value) AS list_transform([value], lambda __once: pg_text(__once))[1];
+CREATE MACRO pg_output_once(value) AS list_transform([value], lambda __once: pg_output(__once))[1];
+CREATE MACRO pg_whole_once(value) AS list_transform([value], lambda __once: pg_whole(__once))[1];
+CREATE MACRO pg_year_first_once(value) AS list_transform([value], lambda __once: pg_year_first(__once))[1];
+CREATE MACRO pg_timestamp_text_once(value, counter) AS list_transform([value], lambda __once: pg_timestamp_text(__once, counter))[1];
+
 -- Functions of PostgreSQL that DuckDB lacks or names otherwise.
 CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, characters);
 CREATE MACRO date_bin(stride, source, origin) AS time_bucket(CAST(stride AS INTERVAL), source,

@@ -178,6 +178,15 @@ class QueriesTest {
     }
 
     @Test
+    void deeplyNestedCastsDoNotMultiplyTheirOperand() {
+        node.write("t", "{'d':'2026-03-01'}");
+        String day = "concat(d" + "::timestamp::date::text".repeat(5) + ", '!')";
+
+        assertThat(node.rows("SELECT " + day + ", count(*)::text::int::text::int FROM t GROUP BY " + day))
+                .containsExactly("2026-03-01!|1");
+    }
+
+    @Test
     void jsonEachHasMoreColumnsOnlyForAStatementThatNamesOne() {
         assertThat(node.rows("SELECT e.* FROM orders, json_each(items->0) e")).containsExactly("sku|\"x\"");
         assertThat(node.rows("SELECT key, e.type, fullkey FROM orders, json_each(items->0) e"))

@@ -38,6 +38,9 @@ public final class TreeDialect {
     private static final Pattern TIME_THAT_ROUNDS_UP = Pattern.compile("[-\\d T]+:\\d\\d:\\d\\d\\.\\d{6}[5-9]");
     private static final Pattern TAKES_LIST = Pattern.compile(
             "unnest|list.*|array_.*|ARRAY_(EXTRACT|SLICE)|LAMBDA|len|length|cardinality|contains|apply|filter|reduce");
+    private static final Pattern GIVES_TEXT =
+            Pattern.compile("concat(_ws)?|upper|lower|[lrb]?trim|replace|pg_json_member_text");
+    private static final Pattern GIVES_TIME = Pattern.compile("[-+]|date_trunc|timezone|to_timestamp|now");
     private static final int PATH_CHARS_MAX = 200;
 
     /** These functions of DuckDB read the numbers of a document as doubles. */
@@ -412,6 +415,7 @@ public final class TreeDialect {
     private void asText(ObjectNode value) {
         if (!isText(value)
                 && !Trees.is(value, "CONSTANT")
+                && !GIVES_TEXT.matcher(Trees.functionName(value)).matches()
                 && !Trees.functionName(value).equals("list_value")
                 && !Trees.any(value, part -> Trees.is(part, "STAR") || Trees.is(part, "PARAMETER"))) wrap(value, TEXT);
     }
@@ -473,6 +477,7 @@ public final class TreeDialect {
     /** Checks the operand of a cast to a date or a time. */
     private void checkTimeText(ObjectNode value, String type) {
         if (!type.matches("(?i)date|time(stamp.*)?")
+                || GIVES_TIME.matcher(Trees.functionName(value)).matches()
                 || Trees.literal(value).orElse("").matches("\\d{4}.*|\\d+:.*")
                 || Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR"))) return;
         if (type.equalsIgnoreCase("date")) wrap(value, "pg_year_first");
@@ -486,9 +491,11 @@ public final class TreeDialect {
                 || arguments.at("/2/value/value").isNumber()
                 || (isText(arguments.get(0)) && isText(arguments.get(1)))) return;
         // Beside a column or a subquery, DuckDB would take a quoted step for a text.
-Trees.literal(arguments.get(2)).filter(step -> step.matches(".*[a-zA-Z:].*"))
- .ifPresent(step -> Trees.replace((ObjectNode) arguments.get(2), duck.parseExpression(Lexer.quoteString(step) + "::INTERVAL")));
-wrap((ObjectNode) arguments.get(0), "pg_series_start");
+        Trees.literal(arguments.get(2))
+                .filter(step -> step.matches(".*[a-zA-Z:].*"))
+                .ifPresent(step -> Trees.replace(
+                        (ObjectNode) arguments.get(2), duck.parseExpression(Lexer.quoteString(step) + "::INTERVAL")));
+        wrap((ObjectNode) arguments.get(0), "pg_series_start");
         arguments.get(0).withArrayProperty("children").add(arguments.get(1).<JsonNode>deepCopy());
     }
 

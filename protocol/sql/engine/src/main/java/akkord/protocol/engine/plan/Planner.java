@@ -208,6 +208,7 @@ public final class Planner {
                         isLive,
                         isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames)),
                 differences::add);
+        NestedMacros.limit(query);
         mayMisreadLiterals = !isLegacy && Trees.any(query, QuotedLiterals::needsCheck);
         hasUntypedLiteral = found.hasUntypedLiteral();
         hasDivision = found.hasDivision();
