@@ -22,6 +22,7 @@ live_heap_bytes() { "${JAVA%java}jcmd" "$1" GC.class_histogram | awk '/^Total/ {
 # The clients connect twice; the second time they resume their sessions.
 mqtt_idle() {
   local before seconds
+  sleep 2 # the timers of the last case still hold its closed connections, which would raise the baseline
   before="$(live_heap_bytes "$NODE")"
   client Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS" </dev/null >/dev/null
   coproc IDLE { client Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS"; }

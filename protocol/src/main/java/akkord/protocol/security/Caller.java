@@ -23,7 +23,9 @@ public record Caller(String principal, InetAddress address, boolean node, UserGr
     }
 
     public static Caller user(String name, InetAddress address) {
-        return new Caller(USER_PREFIX + name, address, false);
+        String principal = USER_PREFIX + name;
+        // Anonymous connections share one string.
+        return principal.equals(ANONYMOUS) ? anonymous(address) : new Caller(principal, address, false);
     }
 
     /** At a listener without authentication. */

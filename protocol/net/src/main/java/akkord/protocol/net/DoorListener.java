@@ -22,7 +22,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
@@ -54,9 +53,6 @@ public final class DoorListener {
 
     /** Netty's default, which an allocator that the connections share does not get by itself. */
     private static final int READS_IN_A_ROW_MAX = 16;
-
-    /** Clients that are accepted together share their writes to the log. */
-    private static final int ACCEPTS_IN_A_ROW_MAX = 64;
 
     private final DoorPort port;
     private final long connectionBytes;
@@ -151,9 +147,7 @@ public final class DoorListener {
                 .group(loops)
                 .channel(transport.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .option(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_IN_A_ROW_MAX))
+                .option(ChannelOption.RECVBUF_ALLOCATOR, listening.acceptPace())
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(

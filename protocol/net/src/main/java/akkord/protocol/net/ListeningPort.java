@@ -2,6 +2,8 @@ package akkord.protocol.net;
 
 import akkord.protocol.config.SecurityProtocol;
 import akkord.protocol.security.authentication.AuthenticationBounds;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
 /** One port of a {@link DoorListener}, with the state that its connections share. */
@@ -13,6 +15,9 @@ record ListeningPort(
 
     /** An estimate; BoringSSL keeps most of a connection's state outside the heap. */
     private static final long TLS_BYTES = 14 << 10;
+
+    private static final int PLAIN_ACCEPTS_MAX = 1024;
+    private static final int SECURED_ACCEPTS_MAX = 64;
 
     static ListeningPort of(DoorPort.Binding binding, AuthenticationBounds bounds) {
         SecurityProtocol protocol = binding.security().protocol();
@@ -28,6 +33,18 @@ record ListeningPort(
                         bounds.waitingMax(),
                         bounds.jwksTimeout()),
                 new PendingLogins());
+    }
+
+    /**
+     * Clients that are accepted together share their writes to the log, and a client that finds the socket's backlog full waits a second
+     * for its retry. A secured port accepts fewer, because it closes the pending logins above its limit.
+     */
+    RecvByteBufAllocator acceptPace() {
+        ServerChannelRecvByteBufAllocator pace = new ServerChannelRecvByteBufAllocator();
+        if (binding.security().protocol() != SecurityProtocol.PLAINTEXT)
+            return pace.maxMessagesPerRead(SECURED_ACCEPTS_MAX);
+        // By default Netty's epoll transport takes an accept for a short read, and stops after the first.
+        return pace.respectMaybeMoreData(false).maxMessagesPerRead(PLAIN_ACCEPTS_MAX);
     }
 
     /** The heap that TLS and WebSocket add to a connection. */

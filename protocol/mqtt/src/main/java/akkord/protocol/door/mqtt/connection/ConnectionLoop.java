@@ -11,6 +11,9 @@ interface ConnectionLoop extends Executor {
     /** Has the session look for messages. Any thread. */
     void wake();
 
+    /** Has the session look for messages now. Only inside {@link #run}. */
+    void advance();
+
     /** Runs the task now. A bug in it ends the connection. Event loop only. */
     void run(Runnable task);
 }

@@ -20,6 +20,7 @@ import akkord.protocol.door.mqtt.session.Identity;
 import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.door.mqtt.session.Session;
 import akkord.protocol.door.mqtt.session.StateLog;
+import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.SessionLimit;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.MqttNode;
@@ -42,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +53,8 @@ import org.slf4j.LoggerFactory;
  * Connects one {@link Session} to its socket. Packets are decoded only while the session wants them, and the socket is not read while
  * undecoded ones wait. Packets that arrived before the client closed the socket are still handled.
  */
-public final class MqttConnection extends ChannelInboundHandlerAdapter implements ClientLink, StateLog, ConnectionLoop {
+public final class MqttConnection extends ChannelInboundHandlerAdapter
+        implements ClientLink, StateLog, ConnectionLoop, Consumer<Owners> {
 
     /** The heap of a connection, with a few subscriptions or a small message. */
     public static final long FIXED_BYTES = 4 << 10;
@@ -102,7 +105,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         this.broker = broker;
         this.connection = connection;
         reader = new PacketReader(broker.settings().session().packets());
-        output = new Output(connection, this, this::advance);
+        output = new Output(connection, this);
     }
 
     public static void serve(Broker broker, DoorConnection connection) {
@@ -241,7 +244,14 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
         reservedWillBytes = 0;
     }
 
-    private void advance() {
+    /** Passes a change of the client id to the session. Any thread. */
+    @Override
+    public void accept(Owners owners) {
+        execute(() -> Objects.requireNonNull(session).onOwners(owners));
+    }
+
+    @Override
+    public void advance() {
         if (session != null) session.advance();
     }
 
@@ -448,7 +458,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter implement
                 new ClientSubscribing(broker, rights, this, window));
         access = rights;
         session = opened;
-        broker.watches().listen(own, token, owners -> execute(() -> opened.onOwners(owners)));
+        broker.watches().listen(own, token, this);
         connection.list(
                 new ClientLabel(PROTOCOLS.get(connect.version().ordinal()), login.caller(), clientId, "", ""),
                 opened::describe,

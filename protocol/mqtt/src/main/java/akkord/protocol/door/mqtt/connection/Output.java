@@ -26,17 +26,14 @@ final class Output implements Runnable {
     private final DoorConnection connection;
     private final Channel channel;
     private final ConnectionLoop loop;
-    private final Runnable deliver;
     private Turn turn = Turn.NONE;
     private PacketWriter writer = BEFORE_CONNECT;
     private @Nullable ByteBuf gathered;
     private boolean isFlushDue;
 
-    /** @param deliver has the session send messages */
-    Output(DoorConnection connection, ConnectionLoop loop, Runnable deliver) {
+    Output(DoorConnection connection, ConnectionLoop loop) {
         this.loop = loop;
         this.connection = connection;
-        this.deliver = deliver;
         channel = connection.channel();
     }
 
@@ -55,7 +52,7 @@ final class Output implements Runnable {
     private void onTurn() {
         if (turn == Turn.WAITING) {
             turn = Turn.GRANTED;
-            loop.run(deliver);
+            loop.run(loop::advance);
             flush();
         }
         turn = Turn.NONE;

@@ -112,6 +112,11 @@ final class Requests {
         return publications != null && publications.hasFailed();
     }
 
+    /** Whether a new object could take this one's place. A SUBSCRIBE stays among the waiting requests until it is done. */
+    boolean isBlank() {
+        return publications == null && waiting.isEmpty() && aliases.isEmpty() && !isFinishing;
+    }
+
     boolean isDrained() {
         return waiting.isEmpty() && !isWriting();
     }

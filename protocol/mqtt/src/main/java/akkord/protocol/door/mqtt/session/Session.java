@@ -93,11 +93,14 @@ public final class Session {
     private final Subscriptions subscriptions;
     private final Deliveries deliveries;
 
-    private final Requests requests;
+    private final Version version;
     private final int keepAliveSeconds;
     private long expirySeconds;
     private Phase phase = Phase.CLAIMING;
     private @Nullable Opening opening;
+
+    /** Null while it would hold nothing, as for a client that only receives. */
+    private @Nullable Requests requests;
 
     /** Null before the first checkpoint, and once another node has marked the connection as offline or deleted it. */
     private @Nullable MqttPresence presence;
@@ -129,7 +132,7 @@ public final class Session {
         parts = new SessionParts(identity.clientId(), settings, link, outbox, publishing, subscribing, advance);
         subscriptions = new Subscriptions(parts);
         deliveries = new Deliveries(parts, subscriptions, PacketWriter.of(connect.version(), connect.limits()));
-        requests = new Requests(parts, connect.version(), subscriptions, this::end);
+        version = connect.version();
     }
 
     public void start() {
@@ -152,7 +155,7 @@ public final class Session {
 
     /** The shell passes no packet while this is false, and asks again after each callback. */
     public boolean wantsPackets() {
-        return phase == Phase.CONNECTED && requests.hasRoom() && !outbox.isOverfull();
+        return phase == Phase.CONNECTED && (requests == null || requests.hasRoom()) && !outbox.isOverfull();
     }
 
     /** Whether the session will never want another packet. */
@@ -162,12 +165,12 @@ public final class Session {
 
     /** The heap of the client's messages that are not acknowledged yet. */
     public long unwrittenBytes() {
-        return requests.unwrittenBytes();
+        return requests == null ? 0 : requests.unwrittenBytes();
     }
 
     /** The heap of subscriptions and topic aliases. */
     public long keptBytes() {
-        return subscriptions.heapBytes() + requests.aliasBytes();
+        return subscriptions.heapBytes() + (requests == null ? 0 : requests.aliasBytes());
     }
 
     /** Call for every change of the client id from this connection's claim on, in the order of the state topic. */
@@ -189,10 +192,10 @@ public final class Session {
             if (packet instanceof ClientPacket.PubAck ack) deliveries.onPubAck(ack.packetId());
             else if (packet instanceof ClientPacket.PubRec ack) deliveries.onPubRec(ack.packetId(), ack.isRefused());
             else if (packet instanceof ClientPacket.PubComp ack) deliveries.onPubComp(ack.packetId());
-            else if (packet instanceof ClientPacket.PubRel release) requests.onPubRel(release.packetId());
+            else if (packet instanceof ClientPacket.PubRel release) requests().onPubRel(release.packetId());
             else if (packet instanceof ClientPacket.PingReq) link.send(new ServerPacket.PingResp());
             else if (packet instanceof ClientPacket.Disconnect disconnect) onDisconnect(disconnect);
-            else requests.add(packet);
+            else requests().add(packet);
         } catch (ProtocolViolation violation) {
             end(violation.reason());
         }
@@ -212,7 +215,7 @@ public final class Session {
             close();
         } else {
             phase = Phase.DRAINING;
-            requests.finish();
+            requests().finish();
             advance();
         }
     }
@@ -241,14 +244,20 @@ public final class Session {
         if (isAdvancing || (phase != Phase.CONNECTED && phase != Phase.DRAINING)) return;
         isAdvancing = true;
         try {
-            requests.advance();
+            if (requests != null) requests.advance();
+            if (requests != null && requests.isBlank()) requests = null;
             if (phase == Phase.CONNECTED) deliveries.deliver();
             if (phase == Phase.CONNECTED && outbox.isCheckpointDue()) write(List.of(checkpoint()));
-            if (phase == Phase.DRAINING) requests.advance();
-            if (phase == Phase.DRAINING && requests.isDrained()) leave();
+            if (phase == Phase.DRAINING) requests().advance();
+            if (phase == Phase.DRAINING && requests().isDrained()) leave();
         } finally {
             isAdvancing = false;
         }
+    }
+
+    private Requests requests() {
+        if (requests == null) requests = new Requests(parts, version, subscriptions, this::end);
+        return requests;
     }
 
     private void onClaimed(Owners owners) {
@@ -317,7 +326,7 @@ public final class Session {
         if (inherited != null) {
             subscriptions.restore(inherited);
             deliveries.restore(inherited);
-            requests.restore(inherited);
+            requests().restore(inherited);
         }
         Owner claim = Objects.requireNonNull(Objects.requireNonNull(own.owners).of(token));
         MqttPresence.Builder online = claim.presence().toBuilder()
@@ -421,7 +430,7 @@ public final class Session {
                     .setSessionExpirySeconds((int) expirySeconds);
             if (!keepsWill || !wasAccepted) offline.clearWill();
             if (opening != null) offline.clearWriters().addAllWriters(opening.earlierWriters);
-            else if (!requests.hasFailed()) offline.clearWriters();
+            else if (!requests().hasFailed()) offline.clearWriters();
             if (!offline.hasWill()) offline.clearGroups();
             else if (hasLostGroups) offline.getGroupsBuilder().clearNames().setUnknown(true);
             changes.add(StateKey.presence(parts.clientId(), token).set(offline.build()));
@@ -456,7 +465,7 @@ public final class Session {
         if (!outbox.isStored(sequence - 1)) subscriptions.storeAllNext();
         subscriptions.store(stored, state.allowsChanges());
         deliveries.store(stored);
-        requests.store(stored);
+        if (requests != null) requests.store(stored);
         StateKey key = stored.getBaseSequence() == 0
                 ? StateKey.session(parts.clientId(), token)
                 : StateKey.changes(parts.clientId(), token);
