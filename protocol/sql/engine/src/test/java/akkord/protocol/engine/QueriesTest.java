@@ -165,6 +165,8 @@ class QueriesTest {
             ARRAY['a'::char(2)]; {a}; trailing spaces
             '{"a":1}'::json->'$.a'; 1; as a path
             pg_typeof('a'); varchar; DuckDB's name
+            5 / 4 = '1.4'::text; t; cast the text
+            nullif(1, s) IS NULL FROM (SELECT '1.' || 4 AS s) t; t; cast the text
             1e-1 + 2e-1; 0.30000000000000004; exponent
             'a'::char(2) = 'a '::varchar; f; spaces of a varchar
             '10:00:00.1234567'::time; 10:00:00.123456; beyond microseconds

@@ -207,17 +207,19 @@ final class ColumnNames {
                 names.arithmetic.mayBeBinary(),
                 names.arithmetic.hasUntypedQuotient(),
                 names.quoted.hasUntypedLiteral(),
+                names.quoted.mayRoundText(),
                 names.tableColumns,
                 plan -> names.padded.padResult(plan, result));
     }
 
     /** Whether the query divides a JSON number, {@link JsonArithmetic#mayBeBinary}, {@link JsonArithmetic#hasUntypedQuotient},
-     * {@link QuotedLiterals#hasUntypedLiteral}, and the rewrites that must wait until the topics are replaced. */
+     * {@link QuotedLiterals#hasUntypedLiteral}, {@link QuotedLiterals#mayRoundText}, and the rewrites that must wait until the topics are replaced. */
     record Findings(
             boolean hasDivision,
             boolean mayBeBinary,
             boolean hasUntypedQuotient,
             boolean hasUntypedLiteral,
+            boolean mayRoundText,
             TableColumns tableColumns,
             UnaryOperator<Plan> padding) {}
 

@@ -64,6 +64,7 @@ public final class Planner {
     private boolean needsWideJsonEach;
     private boolean mayMisreadLiterals;
     private boolean hasUntypedLiteral;
+    private boolean mayRoundText;
     private boolean needsIntegers;
     private boolean checksLiterals;
     private boolean hasDivision;
@@ -211,6 +212,7 @@ public final class Planner {
         NestedMacros.limit(query);
         mayMisreadLiterals = !isLegacy && Trees.any(query, QuotedLiterals::needsCheck);
         hasUntypedLiteral = found.hasUntypedLiteral();
+        mayRoundText = found.mayRoundText();
         hasDivision = found.hasDivision();
         mayBeBinary = found.mayBeBinary();
         hasDecimals = Trees.any(query, ImplicitRounding::isDecimal)
@@ -228,10 +230,13 @@ public final class Planner {
     public List<DuckSession.Column> describe(String sql) {
         List<DuckSession.Column> columns = duck.describe(sql);
         if (checksLiterals) QuotedConstants.check(duck, sql);
-        JsonNode plan = hasDecimals || mayDivideDecimals || mayMisreadLiterals || hasUntypedLiteral
+        JsonNode plan = hasDecimals || mayDivideDecimals || mayMisreadLiterals || hasUntypedLiteral || mayRoundText
                 ? ImplicitRounding.plan(duck, sql)
                 : Trees.object();
         if (mayMisreadLiterals) QuotedLiterals.check(plan);
+        if (mayRoundText && QuotedLiterals.roundsText(plan))
+            differences.add(
+                    "a text is compared with an integer, which PostgreSQL refuses, and its fraction is rounded; cast the text to numeric");
         if (hasUntypedLiteral && QuotedLiterals.turnsColumnIntoText(plan))
             differences.add(
                     "a quoted value turns its column of UNION, INTERSECT or EXCEPT into text, unlike in PostgreSQL; cast it, as in '2026-01-01'::date");

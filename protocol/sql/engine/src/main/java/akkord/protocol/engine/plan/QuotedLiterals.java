@@ -39,6 +39,7 @@ final class QuotedLiterals {
     private final Set<JsonNode> generated = Sets.newIdentityHashSet();
 
     private boolean hasUntypedLiteral;
+    private boolean mayRoundText;
 
     QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic, Origins origins) {
         this.duck = duck;
@@ -62,6 +63,29 @@ final class QuotedLiterals {
                         .anyMatch(operand -> !Trees.is(operand, "CONSTANT")
                                 && arithmetic.of(operand).isText())) operands.forEach(arithmetic::allowFraction);
         if (operation.startsWith("COMPARE_") && !generated.isEmpty()) refuseFractions(operands);
+        mayRoundText |= (operation.startsWith("COMPARE_") || operation.equals("nullif"))
+                && operands.stream()
+                        .anyMatch(operand -> !Trees.is(operand, "CONSTANT")
+                                && arithmetic.of(operand).isText())
+                && operands.stream()
+                        .map(arithmetic::of)
+                        .anyMatch(type -> !type.isText() && type != Representation.UNTYPED);
+    }
+
+    /** Whether a text is compared with a value that may be an integer. {@link #roundsText} then decides. */
+    boolean mayRoundText() {
+        return mayRoundText;
+    }
+
+    /** Whether a comparison turns a computed text into an integer. @param plan from {@link ImplicitRounding#plan} */
+    static boolean roundsText(JsonNode plan) {
+        for (JsonNode comparison : Trees.all(plan, node -> Trees.type(node).startsWith("COMPARE_")))
+            for (JsonNode cast : Trees.all(comparison, node -> Trees.type(node).equals("OPERATOR_CAST")))
+                if (ImplicitRounding.isImplicit(cast)
+                        && cast.at("/arguments/0/id").asText().equals("VARCHAR")
+                        && cast.at("/return_type/id").asText().matches(".*INT(EGER)?")
+                        && !Trees.isString(cast.at("/children/0"))) return true;
+        return false;
     }
 
     /** Fails a text with a fraction beside an integer from a table function, whose type only DuckDB knows. */
