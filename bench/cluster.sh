@@ -188,7 +188,7 @@ cluster() {
   build_kafka
   NODES=(0 0 0 0)
   for ((round = 1; round <= ROUNDS; round++)); do
-    for which in $([ $((round % 2)) = 1 ] && echo akkord kafka || echo kafka akkord); do
+    for which in $(brokers_in_turn "$round"); do
       say "cluster: round $round of $ROUNDS, $which"
       three_nodes "$which"
     done

@@ -8,7 +8,7 @@ compaction() {
   local round which
   build_kafka
   for ((round = 1; round <= ROUNDS; round++)); do
-    for which in $([ $((round % 2)) = 1 ] && echo akkord kafka || echo kafka akkord); do
+    for which in $(brokers_in_turn "$round"); do
       say "compaction: round $round of $ROUNDS, $which"
       start_broker "$which"
       tool Compaction "$AT" compacted "$COMPACTION_MIB" "$COMPACTION_KEYS" lz4 >"$WORK/compaction"

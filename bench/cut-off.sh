@@ -44,7 +44,7 @@ cut_off() {
   build_kafka
   NODES=(0 0 0 0)
   for ((round = 1; round <= ROUNDS; round++)); do
-    for which in $([ $((round % 2)) = 1 ] && echo akkord kafka || echo kafka akkord); do
+    for which in $(brokers_in_turn "$round"); do
       say "cut-off: round $round of $ROUNDS, $which"
       cables
       start_three "$which"

@@ -58,7 +58,7 @@ groups() {
   build_kafka
   NODES=(0 0 0 0)
   for ((round = 1; round <= ROUNDS; round++)); do
-    for which in $([ $((round % 2)) = 1 ] && echo akkord kafka || echo kafka akkord); do
+    for which in $(brokers_in_turn "$round"); do
       say "groups: round $round of $ROUNDS, $which"
       groups_of_one "$which"
       groups_of_three "$which"

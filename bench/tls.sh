@@ -43,7 +43,7 @@ tls() {
   build_kafka
   tls_store
   for ((round = 1; round <= ROUNDS; round++)); do
-    for which in $([ $((round % 2)) = 1 ] && echo akkord kafka || echo kafka akkord); do
+    for which in $(brokers_in_turn "$round"); do
       say "tls: round $round of $ROUNDS, $which"
       tls_load "$which"
     done

@@ -33,7 +33,7 @@ transactions() {
   build_kafka
   NODES=(0 0 0 0)
   for ((round = 1; round <= ROUNDS; round++)); do
-    for which in $([ $((round % 2)) = 1 ] && echo akkord kafka || echo kafka akkord); do
+    for which in $(brokers_in_turn "$round"); do
       say "transactions: round $round of $ROUNDS, $which"
       start_broker "$which"
       topic transactions "$TRANSACTION_PARTITIONS"
