@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "again. Versions that cannot be copied are named, and the exit code is then 1.",
             "",
             "Example:",
-            "  akkord schema import http://registry.example.org:8081"
+            "  akkord schema import http://schemas.example.org:8081"
         })
 final class SchemaImportCommand extends NodeCommand {
 
