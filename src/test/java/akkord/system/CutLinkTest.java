@@ -63,6 +63,7 @@ final class CutLinkTest {
             told.add(cutLink(lan, load, leader, other, SHORT));
             if (IN_A_SOAK) told.add(cutOneWay(lan, load));
             told.add(isolate(lan, load, load.topic.leader().nodeId(), SHORT));
+            if (!IN_A_SOAK) told.add(blockClusterPort(lan, load));
             if (IN_A_SOAK) {
                 told.add(isolate(lan, load, 1 + random.nextInt(NODES), LONG));
                 told.add(cutLink(lan, load, 1, 2 + random.nextInt(NODES - 1), LONGER_THAN_PATIENCE));
@@ -110,6 +111,19 @@ final class CutLinkTest {
         List<Integer> mayEnd = IN_A_SOAK ? List.of(node) : List.of();
         assertThat(load.removed()).as("only the minority ends, and not at once").isSubsetOf(mayEnd);
         return told;
+    }
+
+    /** The node's reports still reach the controller, and must not take the healthy nodes out of service. */
+    private static String blockClusterPort(Lan lan, PromisedLoad load) {
+        RunningNode node = load.topic.node(1 + load.topic.controller() % NODES);
+        return load.strike("node " + node.nodeId() + " sends but does not receive", () -> {
+            lan.withPortBlocked(node.nodeId(), node.clusterPort(), () -> {
+                last(SHORT);
+                awaitReadiness(node, 503);
+                load.awaitPatience();
+            });
+            awaitReadiness(node, 200);
+        });
     }
 
     private static void awaitReadiness(RunningNode node, int status) {

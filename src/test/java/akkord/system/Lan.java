@@ -147,6 +147,14 @@ final class Lan implements AutoCloseable {
         for (int other = 1; other <= size; other++) if (other != node) cutBothWays(node, other);
     }
 
+    /** While {@code action} runs, the other nodes cannot reach that port of the node. Its own connections to them still work. */
+    void withPortBlocked(int node, int port, Runnable action) {
+        String rule = " to " + host(node) + " ipproto tcp dport " + port + " blackhole";
+        for (int other = 1; other <= size; other++) if (other != node) must("-n " + name(other) + " rule add" + rule);
+        action.run();
+        for (int other = 1; other <= size; other++) if (other != node) must("-n " + name(other) + " rule del" + rule);
+    }
+
     /** From the tests' clients, both ways. */
     void cutFromClients(int node) {
         must("neigh replace " + host(node) + " lladdr " + hardware(NOBODY) + " nud permanent dev " + bridge(network));

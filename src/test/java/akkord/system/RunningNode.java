@@ -280,6 +280,10 @@ public final class RunningNode implements AutoCloseable {
         return nodeId;
     }
 
+    int clusterPort() {
+        return clusterPort;
+    }
+
     /** For {@code --join}. */
     String clusterAddress() {
         return host + ":" + clusterPort;

@@ -71,6 +71,7 @@ public final class FailureReporter {
 
     private enum Tick implements Command {
         REPORT_AGAIN,
+        LINKS_RECOVERED,
         RETURN,
         LOOK_FOR_ABSENT,
         RENEW_LEASE
@@ -153,6 +154,7 @@ public final class FailureReporter {
                 .onMessageEquals(Notification.CONTROLLER_FOUND, this::reportAll)
                 .onMessageEquals(Tick.REPORT_AGAIN, this::reportAll)
                 .onMessageEquals(Notification.IMAGE_CHANGED, this::onImage)
+                .onMessageEquals(Tick.LINKS_RECOVERED, Behaviors::same)
                 .onMessageEquals(Tick.RETURN, this::onReturn)
                 .onMessageEquals(Tick.LOOK_FOR_ABSENT, this::onLookForAbsent)
                 .onMessageEquals(Notification.STOPPING, this::onStopping)
@@ -250,6 +252,7 @@ public final class FailureReporter {
     private void announceCutOff(Optional<Boolean> cutOff) {
         cutOff.ifPresent(now -> {
             dependencies.cutOff().accept(now);
+            if (!now) timers.startSingleTimer(Tick.LINKS_RECOVERED, settings.grace());
             String what = now
                     ? " hears most of the others no more: it takes no records until it does"
                     : " hears most of the others again";
@@ -308,7 +311,17 @@ public final class FailureReporter {
     private void report(Report report) {
         NodeImage node = dependencies.cache().image().nodes().get(report.nodeId());
         if (node == null || !isActiveMember() || isKnownAlready(node.status(), report.status())) return;
-        tell(report, node.incarnation());
+        if (suspicions.restsOnSilence(report) && !canJudgeSilence())
+            timers.startSingleTimer(Tick.REPORT_AGAIN, settings.reportRetry());
+        else tell(report, node.incarnation());
+    }
+
+    /**
+     * A node that can send but not receive would report all healthy nodes, and become their partitions' only in-sync replica. When
+     * a cut ends, its links return one by one.
+     */
+    private boolean canJudgeSilence() {
+        return dependencies.lease().holds() && !timers.isTimerActive(Tick.LINKS_RECOVERED);
     }
 
     /** Whether the recorded status already covers the reported one. */

@@ -47,6 +47,12 @@ final class Suspicions {
         return akka == NodeStatus.LEAVING || akka == NodeStatus.DOWN;
     }
 
+    /** Whether missing heartbeats are the only evidence for the report. */
+    boolean restsOnSilence(Report report) {
+        return report.status() == NodeStatus.UNREACHABLE
+                && view(report.nodeId()).own() == Verdict.SILENT;
+    }
+
     /** All current suspicions, for a new controller. */
     List<Report> current() {
         List<Report> reports = new ArrayList<>();
