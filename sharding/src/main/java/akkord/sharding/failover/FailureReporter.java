@@ -71,7 +71,6 @@ public final class FailureReporter {
 
     private enum Tick implements Command {
         REPORT_AGAIN,
-        LINKS_RECOVERED,
         RETURN,
         LOOK_FOR_ABSENT,
         RENEW_LEASE
@@ -154,7 +153,6 @@ public final class FailureReporter {
                 .onMessageEquals(Notification.CONTROLLER_FOUND, this::reportAll)
                 .onMessageEquals(Tick.REPORT_AGAIN, this::reportAll)
                 .onMessageEquals(Notification.IMAGE_CHANGED, this::onImage)
-                .onMessageEquals(Tick.LINKS_RECOVERED, Behaviors::same)
                 .onMessageEquals(Tick.RETURN, this::onReturn)
                 .onMessageEquals(Tick.LOOK_FOR_ABSENT, this::onLookForAbsent)
                 .onMessageEquals(Notification.STOPPING, this::onStopping)
@@ -252,7 +250,7 @@ public final class FailureReporter {
     private void announceCutOff(Optional<Boolean> cutOff) {
         cutOff.ifPresent(now -> {
             dependencies.cutOff().accept(now);
-            if (!now) timers.startSingleTimer(Tick.LINKS_RECOVERED, settings.grace());
+            if (!now) suspicions.contactRegained(PeerWatch.nowMillis(), settings.grace());
             String what = now
                     ? " hears most of the others no more: it takes no records until it does"
                     : " hears most of the others again";
@@ -311,17 +309,9 @@ public final class FailureReporter {
     private void report(Report report) {
         NodeImage node = dependencies.cache().image().nodes().get(report.nodeId());
         if (node == null || !isActiveMember() || isKnownAlready(node.status(), report.status())) return;
-        if (suspicions.restsOnSilence(report) && !canJudgeSilence())
+        if (suspicions.mustWait(report, dependencies.lease().holds(), PeerWatch.nowMillis()))
             timers.startSingleTimer(Tick.REPORT_AGAIN, settings.reportRetry());
         else tell(report, node.incarnation());
-    }
-
-    /**
-     * A node that can send but not receive would report all healthy nodes, and become their partitions' only in-sync replica. When
-     * a cut ends, its links return one by one.
-     */
-    private boolean canJudgeSilence() {
-        return dependencies.lease().holds() && !timers.isTimerActive(Tick.LINKS_RECOVERED);
     }
 
     /** Whether the recorded status already covers the reported one. */

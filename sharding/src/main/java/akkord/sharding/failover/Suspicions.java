@@ -2,6 +2,7 @@ package akkord.sharding.failover;
 
 import akkord.protocol.metadata.NodeStatus;
 import akkord.sharding.failover.PeerEvidence.Verdict;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ final class Suspicions {
     }
 
     private final Map<Integer, View> views = new TreeMap<>();
+    private long graceEndMillis = Long.MIN_VALUE;
 
     /** @param status LEAVING or DOWN */
     Optional<Report> membershipChanged(int nodeId, NodeStatus status) {
@@ -47,10 +49,19 @@ final class Suspicions {
         return akka == NodeStatus.LEAVING || akka == NodeStatus.DOWN;
     }
 
-    /** Whether missing heartbeats are the only evidence for the report. */
-    boolean restsOnSilence(Report report) {
-        return report.status() == NodeStatus.UNREACHABLE
+    /** This node is no longer cut off. Its links return one by one, so the other nodes get a new grace period. */
+    void contactRegained(long nowMillis, Duration grace) {
+        graceEndMillis = nowMillis + grace.toMillis();
+    }
+
+    /**
+     * Whether the report rests on a silence that may be this node's own fault. A node that can send but not receive would otherwise
+     * report all healthy nodes, and become their partitions' only in-sync replica.
+     */
+    boolean mustWait(Report report, boolean holdsLease, long nowMillis) {
+        boolean isSilence = report.status() == NodeStatus.UNREACHABLE
                 && view(report.nodeId()).own() == Verdict.SILENT;
+        return isSilence && (!holdsLease || nowMillis < graceEndMillis);
     }
 
     /** All current suspicions, for a new controller. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.sharding.failover.PeerEvidence.Verdict;
 import akkord.sharding.failover.Suspicions.Report;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** What is reported of other nodes. */
@@ -25,6 +26,18 @@ class SuspicionsTest {
         suspicions.evidence(2, Verdict.SILENT);
         assertThat(suspicions.evidence(2, Verdict.GONE)).contains(new Report(2, NodeStatus.UNREACHABLE));
         assertThat(suspicions.evidence(2, Verdict.GONE)).isEmpty();
+    }
+
+    @Test
+    void aCutOffNodeReportsAnEndedProcessButNoSilenceUntilItsLinksHaveReturned() {
+        Report silent = suspicions.evidence(2, Verdict.SILENT).orElseThrow();
+        Report gone = suspicions.evidence(3, Verdict.GONE).orElseThrow();
+        assertThat(suspicions.mustWait(silent, true, 0)).isFalse();
+        assertThat(suspicions.mustWait(silent, false, 0)).isTrue();
+        assertThat(suspicions.mustWait(gone, false, 0)).isFalse();
+        suspicions.contactRegained(5_000, Duration.ofSeconds(1));
+        assertThat(suspicions.mustWait(silent, true, 5_999)).isTrue();
+        assertThat(suspicions.mustWait(silent, true, 6_000)).isFalse();
     }
 
     @Test
