@@ -74,10 +74,21 @@ final class Deliveries {
                 resend(unsent.iterator().next());
                 continue;
             }
-            WithMessage next = subscriptions.next();
+            WithMessage next = subscriptions.next(this::awaitsPubAck);
             if (next == null) return;
             send(next.delivery(), next.message());
         }
+    }
+
+    /**
+     * Whether a message of QoS 0 or 2 must wait for the PUBACK of an older value of its topic. After a reconnect the application would get
+     * only the older one again, and end with it.
+     */
+    private boolean awaitsPubAck(WithMessage next) {
+        if (next.delivery().qos() == 1 || inFlight.isEmpty() || !parts.outbox().isPersistent()) return false;
+        int topicHash = next.message().topic().hashCode();
+        for (Delivery each : inFlight.values()) if (each.qos() == 1 && each.topicHash() == topicHash) return true;
+        return false;
     }
 
     /** An acknowledgement of an unknown id is ignored: after a failover it may be for a message that the checkpoint lacks. */
@@ -105,7 +116,7 @@ final class Deliveries {
         Publish packet = packet(delivery, message, packetId, false);
         if (packet == null || packetId == 0) delivery.complete();
         if (packet == null) return;
-        if (packetId != 0) inFlight = SmallMaps.with(inFlight, packetId, delivery);
+        if (packetId != 0) inFlight = SmallMaps.with(inFlight, packetId, delivery.withTopicOf(message));
         if (delivery.qos() == 2) parts.outbox().sendWhenSafe(packet);
         else parts.outbox().send(packet);
         if (delivery.qos() == 1) changed();
@@ -141,6 +152,7 @@ final class Deliveries {
         Publish packet = message == null ? null : packet(delivery, message, packetId, true);
         if (packet != null) {
             markSent(packetId);
+            inFlight = SmallMaps.with(inFlight, packetId, delivery.withTopicOf(packet.message()));
             parts.outbox().send(packet);
         } else if (delivery.qos() == 2) release(packetId);
         else complete(packetId);

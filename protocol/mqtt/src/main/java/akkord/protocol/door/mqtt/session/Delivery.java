@@ -8,8 +8,12 @@ import akkord.protocol.grpc.v1.MqttInFlight;
 import akkord.protocol.services.client.EpochOffset;
 import java.util.List;
 
-/** How one message goes to the client, and where it can be read again. It is kept until the client has acknowledged the message. */
-record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source source) {
+/**
+ * How one message goes to the client, and where it can be read again. It is kept until the client has acknowledged the message.
+ *
+ * @param topicHash of the MQTT topic, once this connection has sent the message
+ */
+record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source source, int topicHash) {
 
     /** A QoS 2 message that the client has received, so that only PUBREL is repeated. */
     static final Delivery RELEASED = new Delivery(2, false, List.of(), new Released());
@@ -43,6 +47,10 @@ record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source s
 
     record Released() implements Source {}
 
+    Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source source) {
+        this(qos, retain, subscriptionIds, source, 0);
+    }
+
     static Delivery of(MqttInFlight stored) {
         Source source =
                 switch (stored.getSourceCase()) {
@@ -67,6 +75,11 @@ record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source s
         if (source instanceof Retained retained)
             stored.setRetainedTopic(retained.topic()).setRetainedEnd(retained.end());
         return stored.build();
+    }
+
+    Delivery withTopicOf(Message message) {
+        return new Delivery(
+                qos, retain, subscriptionIds, source, message.topic().hashCode());
     }
 
     boolean isReleased() {

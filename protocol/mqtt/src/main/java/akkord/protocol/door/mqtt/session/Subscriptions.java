@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A session's subscriptions, and the choice of its next message: retained messages first, then the log and the shared queues in turn. */
@@ -73,7 +74,7 @@ final class Subscriptions {
     private @Nullable RetainedSearch search;
     private @Nullable RetainedCheck check;
 
-    /** A polled message that waits until the held-back retained messages are sent. */
+    /** A polled message that waits until the held-back retained messages are sent, or an older value is acknowledged. */
     private @Nullable Match deferred;
 
     /** The position when the search began. Nothing is polled until it ends. */
@@ -242,9 +243,9 @@ final class Subscriptions {
         acknowledge(new ServerPacket.UnsubAck(packet.packetId(), codes));
     }
 
-    /** Null if there is no message now. */
+    /** Null if there is no message now. A message from the log that must wait is offered again at the next call. */
     @Nullable
-    WithMessage next() {
+    WithMessage next(Predicate<WithMessage> mustWait) {
         if (leaderCheck == LeaderCheck.DUE) {
             leaderCheck = LeaderCheck.NONE;
             releaseHeldBack();
@@ -257,12 +258,12 @@ final class Subscriptions {
         if (!awaitedLeaders.isEmpty() && !awaitedLeaders.stream().allMatch(source::isLeaderless)) {
             awaitedLeaders = Set.copyOf(Sets.filter(awaitedLeaders, source::isLeaderless));
             releaseHeldBack();
-            return next();
+            return next(mustWait);
         }
         isSharedTurn = !isSharedTurn;
-        next = isSharedTurn ? nextShared() : nextLogged();
+        next = isSharedTurn ? nextShared() : nextLogged(mustWait);
         if (next != null) return next;
-        return isSharedTurn ? nextLogged() : nextShared();
+        return isSharedTurn ? nextLogged(mustWait) : nextShared();
     }
 
     /** Counts a step of work. False if the turn is over; the session then continues after the thread's other tasks. */
@@ -359,7 +360,7 @@ final class Subscriptions {
                 source.position(), held.record().partition(), held.record().position());
     }
 
-    /** The record that was polled, and waits for its check or for retained messages. */
+    /** The record that was polled, and waits for its check or is deferred. */
     private @Nullable Match held() {
         return deferred != null || check == null ? deferred : check.held();
     }
@@ -403,7 +404,7 @@ final class Subscriptions {
                 && !source.isLost(origin);
     }
 
-    private @Nullable WithMessage nextLogged() {
+    private @Nullable WithMessage nextLogged(Predicate<WithMessage> mustWait) {
         while ((check == null || !check.isWaiting()) && takeStep()) {
             Match held = held();
             Match match = held != null ? held : source.poll();
@@ -413,7 +414,11 @@ final class Subscriptions {
             deferred = followsHeldBack(match, message) ? match : null;
             if (deferred != null) break;
             Delivery delivery = delivery(match, message);
-            if (delivery != null && isWanted(message, record.topic())) return new WithMessage(delivery, message);
+            if (delivery == null || !isWanted(message, record.topic())) continue;
+            WithMessage next = new WithMessage(delivery, message);
+            if (!mustWait.test(next)) return next;
+            deferred = match;
+            break;
         }
         return null;
     }

@@ -75,6 +75,7 @@ final class Client {
     private int values;
     boolean isConnected;
     boolean isSubscribed;
+    boolean losesAcknowledgements;
 
     Client(World world, Cluster cluster, String id) {
         this.world = world;
@@ -215,7 +216,7 @@ final class Client {
 
     private void onPublish(ServerPacket.Publish publish) {
         if (publish.qos() < 2 || awaitingPubRel.add(publish.packetId())) deliver(publish);
-        if (publish.qos() == 0) return;
+        if (publish.qos() == 0 || losesAcknowledgements) return;
         send(
                 publish.qos() == 1
                         ? new ClientPacket.PubAck(publish.packetId())

@@ -237,6 +237,7 @@ final class Cluster {
         }
         checkReturningSubscriber();
         checkLateWrite();
+        if (world.oneIn(4)) checkLostAcknowledgements();
         if (hasLosses) checkLeavingDuringElection();
         if (hasLosses) checkStartWithoutLeader();
     }
@@ -368,6 +369,22 @@ final class Cluster {
                     "closed".equals(client.lastValues.get("live/gate")),
                     client.id,
                     "ends with the value of an earlier connection");
+    }
+
+    /** A value of QoS 1 is resent to two further connections. The newer value has any QoS. */
+    private void checkLostAcknowledgements() {
+        Client client = world.anyOf(clients);
+        client.losesAcknowledgements = true;
+        logs.append(Client.message("live/fan", "slow", 1, true));
+        logs.append(Client.message("live/fan", "fast", world.random.nextInt(3), true));
+        for (int round = 0; round < 2; round++) {
+            rest(2500);
+            client.lose();
+            client.connect(world.anyOf(nodes));
+        }
+        client.losesAcknowledgements = false;
+        rest(2500);
+        world.check("fast".equals(client.lastValues.get("live/fan")), client.id, "ends with a resent older value");
     }
 
     /** A value of QoS 0 follows one of QoS 1 while a subscriber is away. */

@@ -52,7 +52,7 @@ class PacketFuzzTest {
     void noInputBreaksASessionOrLeavesItBehind() {
         Long only = Long.getLong("akkord.mqtt.fuzz.seed");
         long first = only != null ? only : ThreadLocalRandom.current().nextLong(1L << 40);
-        for (long seed = first; seed < first + (only != null ? 1 : 300); seed++) {
+        for (long seed = first; seed < first + (only != null ? 1 : Long.getLong("akkord.mqtt.seeds", 300)); seed++) {
             try {
                 fuzz(new Cluster(seed, Fault.NONE, false));
             } catch (AssertionError | RuntimeException broken) {
