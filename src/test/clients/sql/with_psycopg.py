@@ -17,6 +17,9 @@ with psycopg.connect("options='-c TimeZone=Europe/Berlin'") as connection:
         row = connection.execute("SELECT " + ", ".join([placeholder] * len(VALUES)), VALUES, binary=binary).fetchone()
         assert list(row) == VALUES, (binary, row)
     assert connection.execute("SELECT %b->>'k', doc FROM by_psycopg LIMIT 1", [Jsonb({"k": "v"})]).fetchone() == ("v", {"a": [1]})
+    nested = """SELECT ROW(1, 'a,"\\)', NULL::int, '', ARRAY[ROW(true, '{')]), ARRAY[['}"', NULL], ['(', '']], %b, ARRAY['[1, 2]'::jsonb]"""
+    assert connection.execute(nested, [Jsonb({"k": 1})], binary=True).fetchone() == (
+        (1, 'a,"\\)', None, "", [(True, "{")]), [['}"', None], ["(", ""]], {"k": 1}, [[1, 2]])
     assert connection.execute("SELECT n FROM by_psycopg WHERE n = ANY(%s) AND n > %s", [[1, 3], "2"]).fetchall() == [(3,)]
     assert connection.execute("SELECT 'b' = ANY(%s), 'b' = ANY(%s)", [["a", "b"], []]).fetchone() == (True, False)
     for n in (1, 2):

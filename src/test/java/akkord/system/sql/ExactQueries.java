@@ -79,6 +79,20 @@ final class ExactQueries {
             SELECT z, z::text, to_json(z), ARRAY[z], ROW(z)::text FROM (VALUES ('1850-01-01 00:00Z'::timestamptz), ('1960-01-01 00:00Z')) t(z)
             SELECT numeric '1.23456', float '0.123456789012', char(3) 'a', (1.5::numeric * 2.5::numeric)::text, (round(5) / 2)::float8, array_to_string(ARRAY[true, NULL], ','), cardinality(ARRAY[[1, 2]])
             SELECT date '2026-01-02', true UNION SELECT '2026-1-1', 't' ORDER BY 1
+            SELECT make_date(2026, 1, 1), 1 < 2, ARRAY['a'], 'a'::bytea, sqrt(4) UNION SELECT '2026-1-1', 't', '{ a }', '\\x61', '2.0'
+            SELECT '09' INTERSECT SELECT * FROM generate_series(8, 10)
+            WITH t(d) AS (VALUES (make_date(2026, 1, 1)), ('2026-1-2')) SELECT d, (SELECT max(x) + 1 FROM (SELECT d + 1 EXCEPT SELECT '2026-1-2') s(x)) FROM t ORDER BY d
+            SELECT max(make_time(n::int, 0, 0)), NULL FROM generate_series(9, 10) n UNION SELECT '9:00', '01' UNION SELECT '09:00', '01' ORDER BY 1
+            SELECT a, b FROM (SELECT * FROM (SELECT 1 AS n, 'public' AS nspname) t JOIN pg_namespace USING (nspname)) s(a, b)
+            SELECT a FROM (SELECT * FROM pg_namespace NATURAL JOIN (SELECT 'public' AS nspname) t) s(a)
+            SELECT * FROM unnest(ARRAY['a']) WITH ORDINALITY a NATURAL JOIN unnest(ARRAY['b']) WITH ORDINALITY b
+            SELECT j, k FROM (SELECT 5 AS t) o, LATERAL (SELECT to_json(t) AS j FROM (SELECT 1 AS a) t) l, (SELECT to_json(t) AS k FROM (SELECT 1 AS a) t) s
+            SELECT (SELECT y FROM (SELECT 1 AS x) a, (SELECT x AS y) b), (SELECT y FROM (SELECT 1 AS x) a, LATERAL (SELECT x AS y) c) FROM (SELECT 2 AS x) o
+            SELECT m, (SELECT 1 AS n WHERE n = 5), ARRAY(SELECT -g AS n FROM generate_series(1, 2) g GROUP BY n ORDER BY n) FROM generate_series(5, 5) n, LATERAL (SELECT 1 AS k, n AS m) l
+            SELECT l.* FROM (SELECT 5 AS n) o, LATERAL (SELECT o.n + 1 AS n, n * 2 AS m) l
+            SELECT j->'$.a', j->>'$.a[0]', j->'$.*', j::jsonb->>'$..a', j#>'{$.a}', j->'$[' FROM (SELECT '{"a":[1],"$.*":2}'::json AS j) t
+            SELECT pg_typeof('a'), pg_typeof(NULL), pg_typeof(1 + 1), pg_typeof(1.5), pg_typeof(1::float8), pg_typeof(now() - interval '1 day'), pg_typeof(count(*)), pg_typeof(ROW(1))
+            SELECT pg_typeof(s), pg_typeof(j), pg_typeof(j->>'a'), pg_typeof(ARRAY[j]), pg_typeof(ARRAY[[1]]), pg_typeof(t) FROM (SELECT 'a' AS s, '1'::jsonb AS j, timestamp '2026-01-01' AS t) v
             SELECT * FROM json_each('{"a":1,"b":2}') WITH ORDINALITY e(k, v, n)
             SELECT t IS NULL, t IS NOT NULL, to_json(t), count(t) OVER () FROM generate_series(1, 3) n LEFT JOIN (VALUES (1, 1), (2, NULL)) t(a, b) ON a = n ORDER BY n
             SELECT timestamptz '2026-07-01 00:00Z' AT TIME ZONE z FROM unnest('{UTC+2,GMT-3,cet,MET,BST,EET,IST,WET,ART,NST,AST,ACT,CST,PST,EST,Etc/GMT+2}'::text[]) z
@@ -91,6 +105,13 @@ final class ExactQueries {
             SELECT g FROM (SELECT date '2026-03-29' AS d) t, generate_series(d, (SELECT date '2026-03-30'), '1 day') g ORDER BY g
             SELECT generate_series(1, 3) * 2, generate_series(date '2026-01-01', '2026-01-02', '1 day')::date, ARRAY(SELECT generate_series(1, 2))
             SELECT d, d::text, d::timestamp, to_json(d::timestamp) FROM (SELECT date '0001-01-01' - 1 AS d) t
+            """;
+
+    /** The columns of these have PostgreSQL's types too. */
+    static final String NESTED = """
+            SELECT ROW(1, 'a "b', NULL, ARRAY[1.50]), t, ARRAY[t], CASE WHEN a = 2 THEN t END FROM (SELECT 1 AS a, true AS b) t
+            SELECT ARRAY[[1, 2], [3, NULL]], array_agg(ARRAY['a},', 'b']), ARRAY['{}'::int[]], ARRAY(SELECT ROW(1, 2))
+            SELECT j, j->'a', j::json, ARRAY[j], ARRAY[j::json, NULL], '{1}'::json[], e.value FROM (SELECT '{"a":[1,2]}'::jsonb AS j) t, jsonb_each(j) e ORDER BY j
             """;
 
     /** PostgreSQL refuses these, where DuckDB would round the text to an integer. */
@@ -144,6 +165,7 @@ final class ExactQueries {
                         "SELECT round(avg(x), 2), avg(x) * 3 = 3.015, avg(x) FILTER (WHERE x > 2) FROM (VALUES (1.00), (1.01)) v(x)"));
         OF_DOCUMENTS.lines().forEach(query -> queries.add(JSONB_TABLE + query));
         queries.addAll(OF_CONSTANTS.lines().toList());
+        queries.addAll(NESTED.lines().toList());
         queries.add(randomPatterns(random));
         return queries;
     }

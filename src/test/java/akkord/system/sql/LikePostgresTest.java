@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -81,9 +82,24 @@ class LikePostgresTest {
             assertThat(calls.answered()).isGreaterThan(130);
             assertThat(ExactQueries.all(random))
                     .allSatisfy(query -> assertThat(Rows.of(akkord, query)).isEqualTo(Rows.of(oracle, query)));
+            assertThat(ExactQueries.NESTED.lines())
+                    .allSatisfy(query -> assertThat(typedValues(akkord, query)).isEqualTo(typedValues(oracle, query)));
             assertThat(ExactQueries.REFUSED.lines())
                     .allSatisfy(query -> assertThat(Rows.error(akkord, query).getSQLState())
                             .isEqualTo(Rows.error(oracle, query).getSQLState()));
+        }
+    }
+
+    /** Returns the types and values of the first row, as the driver decodes them. */
+    private static List<String> typedValues(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            ResultSet row = statement.executeQuery(query);
+            row.next();
+            List<String> values = new ArrayList<>();
+            for (int i = 1; i <= row.getMetaData().getColumnCount(); i++)
+                values.add(row.getMetaData().getColumnTypeName(i) + " "
+                        + (row.getObject(i) instanceof java.sql.Array array ? Arrays.deepToString((Object[]) array.getArray()) : row.getObject(i)));
+            return values;
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /** A column of CREATE TABLE. Its name is that of a field of the records; {@code scale} counts only for {@code numeric}. */
-public record DeclaredColumn(String name, SqlType type, int scale, boolean isJsonb) {
+public record DeclaredColumn(String name, SqlType type, int scale) {
     /** The scale of a {@code numeric} that names none. */
     public static final int USUAL_SCALE = 12;
 
@@ -23,9 +23,7 @@ public record DeclaredColumn(String name, SqlType type, int scale, boolean isJso
             "float",
             SqlType.FLOAT8,
             "double",
-            SqlType.FLOAT8,
-            "jsonb",
-            SqlType.JSON);
+            SqlType.FLOAT8);
 
     /** Parses a list such as {@code id bigint, "unitPrice" numeric(12,2)}; none for a blank text. */
     public static List<DeclaredColumn> parse(String list) {
@@ -36,9 +34,8 @@ public record DeclaredColumn(String name, SqlType type, int scale, boolean isJso
             // Fields are matched by their spelling, so an unquoted name keeps its case.
             String name = in.peek(0).text();
             in.name();
-            boolean isJsonb = in.peek(0).is("jsonb");
             SqlType type = type(in);
-            if (columns.put(name, new DeclaredColumn(name, type, scale(in), isJsonb)) != null)
+            if (columns.put(name, new DeclaredColumn(name, type, scale(in))) != null)
                 throw new SqlFailure(SqlState.AMBIGUOUS_COLUMN, "column \"" + name + "\" is declared twice");
         }
         return List.copyOf(columns.values());
@@ -49,7 +46,7 @@ public record DeclaredColumn(String name, SqlType type, int scale, boolean isJso
         while (in.peek(0).isName()) words.add(in.name());
         String name = words.toString();
         for (SqlType type : SqlType.values())
-            if (type != SqlType.INTERVAL
+            if (type != SqlType.INTERVAL && type != SqlType.RECORD
                     && (type.typeName().equals(name) || type.longName().equals(name) || type == SYNONYMS.get(name)))
                 return type;
         throw new SqlFailure(SqlState.UNDEFINED_OBJECT, "a column cannot have the type \"" + name + "\"")

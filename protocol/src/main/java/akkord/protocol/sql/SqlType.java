@@ -20,7 +20,9 @@ public enum SqlType {
     TIMESTAMPTZ("timestamp with time zone", 1184, 1185, 8),
     INTERVAL("interval", 1186, 1187, 16),
     NUMERIC("numeric", 1700, 1231, -1),
-    UUID("uuid", 2950, 2951, 16);
+    UUID("uuid", 2950, 2951, 16),
+    JSONB("jsonb", 3802, 3807, -1),
+    RECORD("record", 2249, 2287, -1);
 
     /** Follows the name of an array's element type. */
     public static final String ARRAY = "[]";
@@ -43,6 +45,13 @@ public enum SqlType {
         String element = isArray(name) ? name.substring(0, name.length() - ARRAY.length()) : name;
         for (SqlType type : values()) if (type.typeName.equals(element)) return Optional.of(type);
         return Optional.empty();
+    }
+
+    /** As {@link #elementOf}, for the type of a result, which may also be {@code int4[][]} or {@code record(int4,text)}. */
+    public static SqlType innermostOf(String name) {
+        int end = 0;
+        while (end < name.length() && Character.isLetterOrDigit(name.charAt(end))) end++;
+        return elementOf(name.substring(0, end)).orElse(TEXT);
     }
 
     public static boolean isArray(String name) {

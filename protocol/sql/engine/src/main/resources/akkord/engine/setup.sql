@@ -43,6 +43,7 @@ CREATE MACRO pg_path_step(step) AS CAST(step AS HUGEINT);
 CREATE MACRO pg_json_step(step) AS CASE WHEN typeof(step) = 'HUGEINT' THEN '?' WHEN typeof(step) LIKE '%INT%' THEN '#' ELSE '.' END || CAST(step AS VARCHAR);
 CREATE MACRO pg_json_member(document, step) AS CAST(akkord_json_member(CAST(CAST(document AS JSON) AS VARCHAR), pg_json_step(step)) AS JSON);
 CREATE MACRO pg_json_member_text(document, step) AS akkord_json_text(CAST(CAST(document AS JSON) AS VARCHAR), pg_json_step(step));
+CREATE MACRO pg_if_text(document) AS CASE WHEN typeof(document) = 'VARCHAR' THEN document END;
 CREATE MACRO pg_json_elements(document) AS from_json(akkord_json_elements(CAST(CAST(document AS JSON) AS VARCHAR), ''), '["VARCHAR"]');
 CREATE MACRO json_array_elements(document) AS CAST(unnest(pg_json_elements(document)) AS JSON);
 CREATE MACRO jsonb_array_elements(document) AS json_array_elements(document);
@@ -238,7 +239,7 @@ CREATE MACRO format_type(oid, modifier) AS CASE oid
     WHEN 16 THEN 'boolean' WHEN 17 THEN 'bytea' WHEN 20 THEN 'bigint' WHEN 21 THEN 'smallint' WHEN 23 THEN 'integer'
     WHEN 25 THEN 'text' WHEN 114 THEN 'json' WHEN 700 THEN 'real' WHEN 701 THEN 'double precision' WHEN 1082 THEN 'date'
     WHEN 1083 THEN 'time without time zone' WHEN 1114 THEN 'timestamp without time zone'
-    WHEN 1184 THEN 'timestamp with time zone' WHEN 1186 THEN 'interval' WHEN 2950 THEN 'uuid'
+    WHEN 1184 THEN 'timestamp with time zone' WHEN 1186 THEN 'interval' WHEN 2950 THEN 'uuid' WHEN 3802 THEN 'jsonb' WHEN 2249 THEN 'record'
     WHEN 1700 THEN 'numeric' || CASE WHEN modifier > 0 THEN '(' || ((modifier - 4) >> 16) || ',' || ((modifier - 4) & 65535) || ')' ELSE '' END
     WHEN oid THEN '???' END;
 CREATE MACRO pg_get_expr(expression, relation) AS NULL::VARCHAR, (expression, relation, pretty) AS NULL::VARCHAR;

@@ -70,10 +70,11 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
 
     private long lookUp(KeyLookup lookup, Topics topics) {
         SqlRequest request = statement.getRequest();
+        boolean usesPostgresTypes = request.getPostgresTypes() && !setup.getLegacyDialect();
         return database.get()
                 .withPrepared(
-                        new PreparedQuery.Text(lookup.sql(), lookup.rows().types(), request.getTimeZone()),
-                        () -> new ResultRows(lookup.columns(), setup.getRowBytesMax()),
+                        new PreparedQuery.Text(lookup.sql(), lookup.rows().types(), request.getTimeZone(), usesPostgresTypes),
+                        () -> new ResultRows(lookup.columns(), usesPostgresTypes, setup.getRowBytesMax()),
                         query -> {
                             link.respond(SqlResponse.newBuilder()
                                     .setColumns(SqlColumns.newBuilder().addAllColumns(query.columns())));
@@ -92,7 +93,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
 
     private long query(DuckSession duck, Planner planner) {
         Plan plan = planner.plan();
-        ResultRows result = new ResultRows(plan.columns(), setup.getRowBytesMax());
+        ResultRows result = new ResultRows(plan.columns(), statement.getRequest().getPostgresTypes(), setup.getRowBytesMax());
         link.respond(SqlResponse.newBuilder()
                 .setColumns(SqlColumns.newBuilder()
                         .addAllColumns(result.columns())

@@ -31,9 +31,9 @@ class QueriesTest {
     void aJsonPathKeepsAllDigits() {
         node.write("t", "{'d':{'a':[{'b':1.123456789012345678}]}}");
 
-        assertThat(node.rows("SELECT d->>'$.a[0].b', json_extract(d, '$.a[0]'), d->'$.a[1].b' FROM t"))
+        assertThat(node.rows("SELECT d::text->>'$.a[0].b', json_extract(d, '$.a[0]'), _value->'$.d.a[1].b' FROM t"))
                 .containsExactly("1.123456789012345678|{\"b\":1.123456789012345678}|null");
-        assertThat(node.notices).singleElement().asString().contains("as a path");
+        assertThat(node.notices).isEmpty();
     }
 
     @ParameterizedTest
@@ -119,6 +119,10 @@ class QueriesTest {
             count(*) FROM (SELECT d::jsonb FROM t) a JOIN (SELECT '[1]'::jsonb AS d) b USING (d); write jsonb_trim_scale; 1
             count(*) FROM t GROUP BY ARRAY[d::jsonb]; write jsonb_trim_scale; 1
             count(DISTINCT s) = '1.4' FROM t; cast the value to numeric; t
+            pg_typeof(g) FROM generate_series(1, 1) g; cannot tell; bigint
+            pg_typeof(s::varchar) FROM t; cannot tell; varchar
+            make_date(2026, 1, 1) EXCEPT SELECT 'Jan 1 2026'; type of the other side; 2026-01-01
+            (SELECT to_json(g) FROM (SELECT 1 AS a) g) FROM generate_series(1, 1) g; nearer table; {"a":1}
             (ARRAY[[1, 2]])[1]; write list_extract; {1,2}
             (ARRAY[1] || '{2}') IS NULL; write ARRAY; f
             'ab'::bytea = '\\x6162'; need a cast; f
@@ -160,19 +164,13 @@ class QueriesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            ARRAY[[1], [2]]; [[1],[2]]; sent as JSON
-            t FROM (SELECT 1 AS a) t; {"a":1}; sent as JSON
             ARRAY['a'::char(2)]; {a}; trailing spaces
-            '{"a":1}'::json->'$.a'; 1; as a path
-            pg_typeof('a'); varchar; DuckDB's name
             5 / 4 = '1.4'::text; t; cast the text
             nullif(1, s) IS NULL FROM (SELECT '1.' || 4 AS s) t; t; cast the text
             1e-1 + 2e-1; 0.30000000000000004; exponent
             'a'::char(2) = 'a '::varchar; f; spaces of a varchar
             '10:00:00.1234567'::time; 10:00:00.123456; beyond microseconds
             ('2026-01-01 10:00:00.123456' || 7)::timestamp; 2026-01-01 10:00:00.123456; beyond microseconds
-            make_date(2026, 1, 1) EXCEPT SELECT '2026-1-1'; 2026-01-01; into text
-            j FROM (SELECT 5 AS t) o, LATERAL (SELECT to_json(t) AS j FROM (SELECT 1 AS a) t) s; {"a":1}; another alias
             """)
     void aResultThatStaysAsInEarlierReleasesGetsANotice(String select, String result, String notice) {
         assertThat(node.rows("SELECT " + select)).containsExactly(result);
@@ -186,6 +184,47 @@ class QueriesTest {
 
         assertThat(node.rows("SELECT " + day + ", count(*)::text::int::text::int FROM t GROUP BY " + day))
                 .containsExactly("2026-03-01!|1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            * FROM (SELECT 1 a, 2 b) JOIN (SELECT 3 c, 2 b) USING (b); 2|1|3; 1|2|3
+            (SELECT to_json(t) FROM (SELECT 1 AS a) t) FROM (SELECT 5 AS t); 5; {"a":1}
+            items->>'$[0].sku', _value->>'$.items[*].sku' FROM orders LIMIT 1; null|{x,y}; x|{x,y}
+            pg_typeof(n + 1), pg_typeof(_key) FROM orders LIMIT 1; bigint|text; bigint|varchar
+            count(*) FROM (SELECT _timestamp FROM orders EXCEPT SELECT '1970-01-01T00:00:01Z'); 1; 2
+            max(_timestamp)::date FROM orders EXCEPT SELECT 'all of 2026'; 1970-01-01; 1970-01-01
+            """)
+    void onlyTheLegacyDialectKeepsAnEarlierResult(String select, String result, String legacy) {
+        assertThat(node.rows("SELECT " + select)).containsExactly(result);
+        assertThat(node.notices).isEmpty();
+        node.hasLegacyDialect = true;
+        assertThat(node.rows("SELECT " + select)).containsExactly(legacy);
+    }
+
+    @Test
+    void nestedValuesAreJsonUnlessTheClientAsksForTypesThatPostgresHas() {
+        node.topic("orders").setKeyColumn("n").setDeclaredColumns("n bigint, items jsonb");
+        String nested = "SELECT ROW(n, items), ARRAY[[1]], ARRAY[{'a': 1}], [[1], [2, 3]], MAP {1: 2} FROM orders";
+        String lookup = "SELECT items FROM orders WHERE n = 5";
+
+        assertThat(types(nested, true)).containsExactly("record(int8,jsonb)", "int4[][]", "json", "json", "json");
+        assertThat(types(nested, false)).containsOnly("json");
+        assertThat(types(lookup, true)).containsExactly("jsonb");
+        assertThat(types(lookup, false)).containsExactly("json");
+        assertThat(node.rows("DESCRIBE orders")).contains("items|jsonb");
+        node.hasLegacyDialect = true;
+        assertThat(types(nested, true)).containsOnly("json");
+    }
+
+    private List<String> types(String query, boolean usesPostgresTypes) {
+        List<String> types = new ArrayList<>();
+        SqlRequest.Builder request = SqlRequest.newBuilder().setStatement(query).setPostgresTypes(usesPostgresTypes);
+        node.run(RunStatement.newBuilder().setRequest(request), output -> {
+            output.getResponse().getColumns().getColumnsList().forEach(column -> types.add(column.getType()));
+            return true;
+        });
+        return types;
     }
 
     @Test

@@ -143,13 +143,13 @@ public final class Catalog {
         wanted.forEach((name, oid) -> {
             int number = 0;
             for (DuckSession.Column column : columnsOf(name, wanted.size() == 1)) {
-                ResultType result = ResultType.of(column.type());
-                SqlType type = result.element();
+                String typeName = column.postgresType().isEmpty() ? ResultType.of(column.type()).name() : column.postgresType();
+                SqlType type = SqlType.innermostOf(typeName);
                 rows.add(List.of(
                         oid,
                         ++number,
                         column.name(),
-                        result.isArray() ? type.arrayOid() : type.oid(),
+                        SqlType.isArray(typeName) ? type.arrayOid() : type.oid(),
                         type.bytes(),
                         modifier(column.type())));
             }

@@ -28,8 +28,6 @@ public final class RareForms {
                     && hasArguments
                     && in.peek(2).text().matches("(?s)\\{.*}"))
                 throw refusal(in, "json_object takes no arrays of keys and values; write json_build_object");
-            if (in.peek(0).is("pg_typeof") && hasArguments)
-                notices.accept("pg_typeof gives DuckDB's name of a type; write typeof to accept that");
             if (isType && in.peek(0).isAny("real", "float4"))
                 notices.accept(
                         "a real is compared and computed in single precision, also where PostgreSQL uses double precision; write float8");

@@ -145,6 +145,12 @@ public final class TreeDialect {
         }
     }
 
+    /** Whether the table has the form that {@link #selectFromScalars} gives it. */
+    public static boolean isScalarInFrom(JsonNode table) {
+        JsonNode call = table.at("/subquery/node/select_list/0");
+        return call.path("alias").equals(table.path("alias")) && SCALARS_IN_FROM.stream().anyMatch(Trees.functionName(call)::contains);
+    }
+
     /** DuckDB computes an aggregate's argument also for the rows that FILTER leaves out, and so fails {@code sum(a / b) FILTER (WHERE b > 0)}. */
     private void filterArgument(ObjectNode aggregate) {
         if (!(aggregate.at("/children/0") instanceof ObjectNode argument)
@@ -309,14 +315,12 @@ public final class TreeDialect {
         }
         String text = Trees.literal(step).orElse("");
         boolean isArrow = arrow.path("is_operator").asBoolean();
-        if (isArrow && !isLegacy && text.matches("(?s)\\$[.\\[].*")) {
-            notices.accept("an arrow reads a key that begins with $. or $[ as a path, which PostgreSQL does not;"
-                    + " write json_extract or json_extract_string for a path, and json_extract_path for a key");
-            if (!text.contains("*") && !text.contains("..")) {
-                keyOrPath(arrow);
-                if (asText) wrap(arrow, "pg_json_unquoted");
-                return;
-            }
+        boolean isRecordText = Trees.columnName(arrow.at("/children/0")).matches("_key|_value");
+        if (isArrow && !isLegacy && !isRecordText && text.matches("(?s)\\$[.\\[].*")) {
+            if (text.matches("\\$(" + PATH_STEP + "|\\.\"[^\"]+\"|\\[#?-\\d+])++")) keyOrPath(arrow);
+            else call(arrow, "pg_json_member");
+            if (asText) wrap(arrow, "pg_json_unquoted");
+            return;
         }
         if (text.length() <= PATH_CHARS_MAX && text.matches("\\$(" + PATH_STEP + ")+")) followPath(arrow, text);
         else if (text.matches(isArrow ? "(?s)\\$[.\\[].*" : "(?s)[$/].*")
@@ -328,9 +332,10 @@ public final class TreeDialect {
         call(arrow, asText ? "pg_json_member_text" : "pg_json_member");
     }
 
-    /** Finds the key as PostgreSQL does. In a document without that key, follows the path as 0.3.0 did. */
+    /** Finds the key as PostgreSQL does. In a text, for which PostgreSQL has no arrows, it also follows the path. */
     private void keyOrPath(ObjectNode arrow) {
         ObjectNode path = arrow.deepCopy().put("alias", "");
+        wrap((ObjectNode) path.at("/children/0"), "pg_if_text");
         call(path, "json_extract");
         jsonMember(path, false);
         call(arrow, "pg_json_member");

@@ -63,6 +63,7 @@ public final class Database {
         define("akkord_jsonb", (json, form) -> Jsonb.valueOf(form).of(json));
         define("akkord_jsonb_key", JsonbKeys::check);
         define("akkord_jsonb_concatenate", Jsonb::concatenate);
+        define("akkord_type_name", (type, hasJsonb) -> PostgresTypes.longName(type, Boolean.parseBoolean(hasJsonb)));
         define("akkord_json_build", JsonText::build);
         define("akkord_pattern", RegexFunctions::re2);
         define("akkord_replace", RegexFunctions::replace);

@@ -29,8 +29,15 @@ import org.jspecify.annotations.Nullable;
 /** One statement's connection to DuckDB. Its temporary tables and row sources end with it. One thread, except {@link #interrupt}. */
 public final class DuckSession implements AutoCloseable {
 
-    /** @param type as DuckDB names it */
-    public record Column(String name, String type) {}
+    /**
+     * @param type as DuckDB names it
+     * @param postgresType from {@link PostgresTypes#inPlaceOfJson}
+     */
+    public record Column(String name, String type, String postgresType) {
+        public Column(String name, String type) {
+            this(name, type, "");
+        }
+    }
 
     @FunctionalInterface
     public interface RowReader {

@@ -14,7 +14,7 @@ public final class PreparedQuery implements AutoCloseable {
     public static final String SCAN = "\0";
 
     /** @param sql has {@link #SCAN} and one parameter */
-    public record Text(String sql, List<DuckDBColumnType> types, String timeZone) {}
+    public record Text(String sql, List<DuckDBColumnType> types, String timeZone, boolean usesPostgresTypes) {}
 
     private final DuckSession duck;
     private final String sql;

@@ -31,14 +31,15 @@ public final class ResultRows {
     private long batchBytes;
     private long rows;
 
-    public ResultRows(List<DuckSession.Column> described, int rowBytesMax) {
+    public ResultRows(List<DuckSession.Column> described, boolean usesPostgresTypes, int rowBytesMax) {
         this.rowBytesMax = rowBytesMax;
         for (DuckSession.Column column : described) {
-            ResultType type = ResultType.of(column.type());
+            boolean replacesJson = usesPostgresTypes && !column.postgresType().isEmpty();
+            ResultType type = replacesJson ? ResultType.NESTED : ResultType.of(column.type());
             types.add(type);
             columns.add(SqlColumn.newBuilder()
                     .setName(column.name())
-                    .setType(type.name())
+                    .setType(replacesJson ? column.postgresType() : type.name())
                     .build());
         }
     }

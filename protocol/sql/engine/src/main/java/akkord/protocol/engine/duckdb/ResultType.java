@@ -17,6 +17,9 @@ public record ResultType(SqlType element, boolean isArray, boolean trimsZeros) {
     /** The scale that stands in for PostgreSQL's {@code numeric} without one. */
     public static final int BARE_NUMERIC_SCALE = 12;
 
+    /** Writes any row or array in PostgreSQL's text form. */
+    static final ResultType NESTED = new ResultType(SqlType.RECORD, false, false);
+
     /** Nested types other than lists of one dimension become JSON. */
     public static ResultType of(String duckType) {
         boolean isList = duckType.endsWith("]");
@@ -65,6 +68,7 @@ public record ResultType(SqlType element, boolean isArray, boolean trimsZeros) {
         return switch (element) {
             case BYTEA -> "'\\x' || lower(hex(" + value + "))";
             case TIMESTAMPTZ -> "pg_zoned_text(" + value + ")";
+            case RECORD -> "pg_text(" + value + ")";
             case JSON -> "CAST(CAST(" + value + " AS JSON) AS VARCHAR)";
             default -> "CAST(" + value + " AS VARCHAR)";
         };

@@ -64,7 +64,7 @@ final class LiveOutput {
         target = statement.getTarget();
         List<DuckSession.Column> all = new ArrayList<>(plan.columns);
         all.addAll(Collections.nCopies(plan.tableKey.isPresent() ? 2 : plan.hasOrigin ? 1 : 0, TEXT));
-        rows = new ResultRows(all, rowBytesMax);
+        rows = new ResultRows(all, statement.getRequest().getPostgresTypes(), rowBytesMax);
         rows.skipLargeRows(
                 failure -> skipped.add(counts, -1, FetchedRecord.getDefaultInstance(), failure.getMessage()));
         columns = rows.columns().subList(0, plan.columns.size());

@@ -102,6 +102,7 @@ final class LivePlan {
         for (int i = 0; i < joined.size(); i++)
             joined.get(i).replace(duck, latest.get(i).select());
         for (TableReference stream : streams) sources.add(source(stream, planner.topic(stream.name()), used));
+        planner.typeLiterals(query);
         columns = planner.describe(duck.print(query));
         for (int i = 0; i < joined.size(); i++)
             latest.get(i).checkWith(probe(joined.get(i), latest.get(i), streams.isEmpty()));
@@ -216,7 +217,8 @@ final class LivePlan {
             TableReference stream, WindowCall window, String batch, Optional<Partials> partials) {
         try {
             LiveWindows split = new LiveWindows(duck, window, stream.alias(), batch, partials);
-            return duck.describe(duck.print(query)).equals(columns) ? Optional.of(split) : Optional.empty();
+            List<DuckSession.Column> expected = columns.stream().map(column -> new DuckSession.Column(column.name(), column.type())).toList();
+            return duck.describe(duck.print(query)).equals(expected) ? Optional.of(split) : Optional.empty();
         } catch (DuckSession.Failed unfit) {
             // such as the average of intervals
             return Optional.empty();

@@ -11,7 +11,7 @@ import akkord.protocol.engine.topic.RecordColumn;
 import akkord.protocol.engine.topic.TopicTable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Sets;
+import com.google.common.collect.Multiset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -142,13 +142,9 @@ final class ColumnNames {
     private final WholeRows rows;
     private final TableColumns tableColumns;
     private final Rules rules;
-    private final Consumer<String> notices;
-
-    /** The scopes with the results of a SELECT, which its own expressions do not see in PostgreSQL. */
-    private final Set<List<Column>> resultScopes = Sets.newIdentityHashSet();
-
-    /** The scopes that a subquery sees in PostgreSQL only with LATERAL. The tree does not have that word. */
-    private final Set<List<Column>> lateralScopes = Sets.newIdentityHashSet();
+    private final OuterColumns outerColumns;
+    private final SetLiterals setLiterals;
+    private final TypeNames types;
 
     /** The right sides of USING, which a star leaves out. */
     private final Set<Column> merged = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
@@ -161,26 +157,32 @@ final class ColumnNames {
      * @param isLegacy true keeps the dialect of 0.3.0, which leaves other arithmetic to the column's type
      * @param hasWideJsonEach whether {@code json_each} has DuckDB's columns besides PostgreSQL's two
      * @param exactNames these find only a field of the same case
+     * @param lateralAliases from {@link OuterColumns#lateralAliases}
+     * @param catalogColumns for each table of the catalogue, by the identity of its node
      */
     record Rules(
             boolean keepsFractions,
             boolean isLegacy,
             boolean hasWideJsonEach,
             boolean isLive,
-            Set<String> exactNames) {}
+            Set<String> exactNames,
+            Multiset<String> lateralAliases,
+            Map<JsonNode, List<DuckSession.Column>> catalogColumns) {}
 
-    private ColumnNames(DuckSession duck, Map<JsonNode, TopicTable> topics, Rules rules, Consumer<String> notices) {
+    private ColumnNames(DuckSession duck, JsonNode query, Map<JsonNode, TopicTable> topics, Rules rules, Consumer<String> notices) {
         arithmetic = new JsonArithmetic(duck);
         quoted = new QuotedLiterals(duck, arithmetic, origins);
         padded = new PaddedTexts(duck, origins, notices);
         arrays = new NestedArrays(duck, origins);
-        stars = new JoinStars(duck, notices);
+        stars = new JoinStars(duck);
         rows = new WholeRows(duck);
         tableColumns = new TableColumns(duck);
         jsonb = new JsonbValues(duck);
         clauses = new JsonbClauses(duck, jsonb, rules.isLive());
         this.rules = rules;
-        this.notices = notices;
+        outerColumns = new OuterColumns(query, rules.lateralAliases());
+        setLiterals = new SetLiterals(duck);
+        types = new TypeNames(duck, origins, arithmetic);
         this.duck = duck;
         this.topics = topics;
     }
@@ -196,7 +198,7 @@ final class ColumnNames {
             Map<JsonNode, TopicTable> topics,
             Rules rules,
             Consumer<String> notices) {
-        ColumnNames names = new ColumnNames(duck, topics, rules, notices);
+        ColumnNames names = new ColumnNames(duck, query, topics, rules, notices);
         List<Column> result = names.query(query, List.of(), Map.of());
         if (rules.isLive())
             result.forEach(column -> names.padded.leaveUnpadded(column.jsonb().sources()));
@@ -206,22 +208,29 @@ final class ColumnNames {
                 names.hasDivision,
                 names.arithmetic.mayBeBinary(),
                 names.arithmetic.hasUntypedQuotient(),
-                names.quoted.hasUntypedLiteral(),
                 names.quoted.mayRoundText(),
+                names.setLiterals,
+                described -> names.typeResult(described, result),
                 names.tableColumns,
                 plan -> names.padded.padResult(plan, result));
     }
 
     /** Whether the query divides a JSON number, {@link JsonArithmetic#mayBeBinary}, {@link JsonArithmetic#hasUntypedQuotient},
-     * {@link QuotedLiterals#hasUntypedLiteral}, {@link QuotedLiterals#mayRoundText}, and the rewrites that must wait until the topics are replaced. */
+     * {@link QuotedLiterals#mayRoundText}, and the rewrites that must wait until the topics are replaced. */
     record Findings(
             boolean hasDivision,
             boolean mayBeBinary,
             boolean hasUntypedQuotient,
-            boolean hasUntypedLiteral,
             boolean mayRoundText,
+            SetLiterals setLiterals,
+            UnaryOperator<List<DuckSession.Column>> resultTypes,
             TableColumns tableColumns,
             UnaryOperator<Plan> padding) {}
+
+    private List<DuckSession.Column> typeResult(List<DuckSession.Column> described, List<Column> result) {
+        stars.check();
+        return rules.isLegacy() ? described : types.ofResult(described, result);
+    }
 
     private Column valueOf(JsonNode expression, String name) {
         return new Column(
@@ -281,7 +290,6 @@ final class ColumnNames {
         List<JsonNode> values = column.jsonb().sources();
         if (rules.isLegacy()) return column;
         padded.trimLiterals(values);
-        quoted.castToCommonType(values);
         if (!quoted.unify(values)) return column;
         Representation common = values.stream().map(arithmetic::of).reduce(Representation.UNTYPED, Representation::and);
         return new Column(column.table(), column.name(), column.column(), column.isJsonNumber(), common)
@@ -296,12 +304,14 @@ final class ColumnNames {
                     cte.path("key").asText().toLowerCase(Locale.ROOT),
                     renamed(query(cte.at("/value/query/node"), outer, ctes), "", cte.at("/value/aliases")));
         if (!query.has("select_list")) return union(query, outer, ctes);
+        if (!rules.isLegacy()) OuterColumns.nameSubqueries(query.path("from_table"), Integer.toString(outer.size()));
         List<Column> from = from(query.path("from_table"), outer, ctes);
         if (!rules.isLegacy()) stars.expand((ObjectNode) query);
         List<Column> result = new ArrayList<>();
-        resultScopes.add(result);
+        outerColumns.addResult(query, result);
         List<List<Column>> scopes = within(from, within(result, outer));
         for (JsonNode item : query.path("select_list")) {
+            if (!rules.isLegacy()) outerColumns.qualify(item, scopes);
             Optional<Column> source = find(item, scopes);
             // A row would lose its name when it is rewritten.
             if (source.isEmpty()
@@ -350,8 +360,10 @@ final class ColumnNames {
 
     private List<Column> union(JsonNode query, List<List<Column>> outer, Map<String, List<Column>> ctes) {
         List<Column> result = new ArrayList<>();
+        List<List<Column>> branches = new ArrayList<>();
         for (JsonNode branch : Trees.branches(query)) {
             List<Column> columns = query(branch, outer, ctes);
+            branches.add(columns);
             if (result.isEmpty()) result.addAll(columns);
             else
                 for (int i = 0; i < Math.min(columns.size(), result.size()); i++)
@@ -369,6 +381,7 @@ final class ColumnNames {
                                 query.path("aliases")));
         }
         result.replaceAll(this::withTypedLiterals);
+        if (!rules.isLegacy() && !query.path("setop_type").asText().equals("UNION_BY_NAME")) setLiterals.add(Trees.branches(query), branches);
         clauses.setOperation((ObjectNode) query, result);
         return result;
     }
@@ -377,8 +390,8 @@ final class ColumnNames {
         List<Column> columns = new ArrayList<>();
         if (Trees.type(table).equals("JOIN")) {
             columns.addAll(from(table.path("left"), outer, ctes));
-            List<Column> left = List.copyOf(columns);
-            lateralScopes.add(left);
+            List<Column> left = new ArrayList<>(columns);
+            outerColumns.addLeftSide(left);
             List<Column> right = from(table.path("right"), within(left, outer), ctes);
             joinByName(table, columns, right);
             rows.addJoin(table, columns, right);
@@ -386,6 +399,7 @@ final class ColumnNames {
             expression(table.path("condition"), within(columns, outer), ctes);
             return columns;
         }
+        outer = outerColumns.enter(table, outer);
         String alias = table.path("alias").asText();
         String name = table.path("table_name").asText();
         TopicTable topic = topics.get(table);
@@ -434,6 +448,8 @@ final class ColumnNames {
                     .toList();
         else if (table.has("function"))
             columns = List.of(Column.unknown("", Trees.functionName(table.path("function"))));
+        else if (rules.catalogColumns().containsKey(table))
+            for (DuckSession.Column column : rules.catalogColumns().get(table)) columns.add(Column.unknown("", column.name()));
         else columns = ctes.getOrDefault(name.toLowerCase(Locale.ROOT), List.of());
         columns = named(table, alias.isEmpty() ? name : alias, columns);
         int argument = 0;
@@ -468,12 +484,15 @@ final class ColumnNames {
 
     /** Returns the columns of a table in FROM under their aliases. */
     private List<Column> named(JsonNode table, String name, List<Column> own) {
+        if (table.path("with_ordinality").asText().equals("WITH_ORDINALITY"))
+            own = Stream.concat(own.stream(), Stream.of(Column.unknown("", "ordinality"))).toList();
         List<Column> columns = renamed(own, name, table.path("column_name_alias"));
         stars.add(table, name, columns);
         // A live query replaces its topics several times.
         if (topics.containsKey(table) ? !rules.isLive() : table.has("function"))
             columns.replaceAll(column -> {
                 JsonNode source = tableColumns.add(table, column.column());
+                if (topics.containsKey(table)) types.addTopicColumn(source);
                 assign(source, column);
                 quoted.addColumn(table, source);
                 jsonb.set(source, column.jsonb().kind());
@@ -521,7 +540,7 @@ final class ColumnNames {
         }
         for (JsonNode child : node) expression(child, scopes, ctes);
         if (!(node instanceof ObjectNode expression) || !node.has("class")) return;
-        if (!rules.isLegacy()) qualifyOuterColumn(expression, scopes);
+        if (!rules.isLegacy()) outerColumns.qualify(expression, scopes);
         Optional<Column> column = find(node, scopes);
         column.ifPresent(found -> checkCase(node, found, scopes));
         if (column.isPresent() && !column.get().column().equalsIgnoreCase(Trees.columnName(node)))
@@ -536,6 +555,7 @@ final class ColumnNames {
             subqueries.getOrDefault(node.at("/subquery/node"), List.of()).forEach(found -> origins.add(node, found));
         if (!rules.isLegacy()) {
             if (column.isEmpty()) followWholeRow(expression, scopes);
+            if (Trees.functionName(node).equals("pg_typeof") && node.path("children").size() == 1) types.rewrite(expression, valueOf(node.at("/children/0"), ""));
             rows.rewriteTest(expression);
             if (Trees.operands(node).stream().allMatch(operand -> jsonb.of(operand) == Kind.OTHER))
                 quoted.rewrite(node);
@@ -551,23 +571,6 @@ final class ColumnNames {
         }
         if (List.of(TreeDialect.TEXT, TreeDialect.OUTPUT).contains(Trees.functionName(node))
                 && jsonNumbers.contains(node.at("/children/0"))) expression.put("function_name", "pg_json_number_text");
-    }
-
-    /** If a table and a column of an enclosing query have one name, PostgreSQL takes the column and DuckDB the table. */
-    private void qualifyOuterColumn(ObjectNode reference, List<List<Column>> scopes) {
-        if (WholeRows.fields(reference, scopes).isEmpty()
-                || find(reference, scopes).isPresent()) return;
-        for (List<Column> scope : scopes) {
-            Optional<Column> outer = find(reference, List.of(scope));
-            if (outer.isEmpty() || resultScopes.contains(scope)) continue;
-            String table = outer.get().table();
-            if (lateralScopes.contains(scope) || table.isEmpty() || table.equalsIgnoreCase(Trees.columnName(reference)))
-                notices.accept(
-                        "\"" + Trees.columnName(reference)
-                                + "\" is read as a table's row, but a column outside its subquery has that name too; give the table another alias");
-            else reference.withArrayProperty("column_names").insert(0, table);
-            return;
-        }
     }
 
     /** Handles the name of a table as a value, which is a row of its columns. */
@@ -624,7 +627,7 @@ final class ColumnNames {
     }
 
     /** A field's exact name comes first, and then a column's name in any case. */
-    private static Optional<Column> find(JsonNode reference, List<List<Column>> scopes) {
+    static Optional<Column> find(JsonNode reference, List<List<Column>> scopes) {
         List<String> path = Trees.columnPath(reference);
         if (path.isEmpty() || path.size() > 2) return Optional.empty();
         String name = path.get(path.size() - 1);

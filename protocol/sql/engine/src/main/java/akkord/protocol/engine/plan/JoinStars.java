@@ -3,6 +3,8 @@ package akkord.protocol.engine.plan;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.plan.ColumnNames.Column;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,7 +13,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Expands a star over joins with USING or NATURAL. PostgreSQL puts the common columns of a join first, and DuckDB leaves them in their places. */
 final class JoinStars {
@@ -20,13 +21,12 @@ final class JoinStars {
     private record Item(ObjectNode expression, List<String> names) {}
 
     private final DuckSession duck;
-    private final Consumer<String> notices;
     private final Map<JsonNode, Item> tables = new IdentityHashMap<>();
     private boolean isComplete;
+    private boolean hasFailed;
 
-    JoinStars(DuckSession duck, Consumer<String> notices) {
+    JoinStars(DuckSession duck) {
         this.duck = duck;
-        this.notices = notices;
     }
 
     /** Notes a table's name in the query, and its columns. */
@@ -49,9 +49,15 @@ final class JoinStars {
                 items(from).forEach(each -> expanded.add(each.expression()));
             else expanded.add(item);
         if (isComplete) select.set("select_list", expanded);
-        else
-            notices.accept(
-                    "* leaves the common columns of this join in their places, and PostgreSQL puts them first; name the columns");
+        // PostgreSQL has neither RENAME nor COLUMNS, so their order stays.
+        else hasFailed |= !Trees.any(from, star -> !star.path("rename_list").isEmpty() || star.path("columns").asBoolean());
+    }
+
+    /** Refuses a star that could not be expanded. Call it once DuckDB has bound the query, since a missing column has a better error. */
+    void check() {
+        if (hasFailed)
+            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "* cannot put the common columns of this join first")
+                    .withHint("Name the columns, or write a.*, b.*.");
     }
 
     private static boolean joinsByName(JsonNode table) {

@@ -27,10 +27,13 @@ import akkord.protocol.sql.SqlType;
 import akkord.protocol.sql.Token;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +56,6 @@ public final class Planner {
     private final boolean isLegacy;
 
     private final boolean isLive;
-    private final boolean writesRecords;
     /** The names that the statement and its views have in quotes, and those without. */
     private final Set<String> quotedNames = new HashSet<>();
 
@@ -61,9 +63,13 @@ public final class Planner {
     /** The notices about differences from PostgreSQL that the rewrites have found. */
     private final Set<String> differences = new LinkedHashSet<>();
 
+    private final Multiset<String> lateralAliases = HashMultiset.create();
+    private final Map<JsonNode, List<DuckSession.Column>> catalogColumns = new IdentityHashMap<>();
+    /** About the query that was last resolved. */
+    private Optional<ColumnNames.Findings> resolved = Optional.empty();
+
     private boolean needsWideJsonEach;
     private boolean mayMisreadLiterals;
-    private boolean hasUntypedLiteral;
     private boolean mayRoundText;
     private boolean needsIntegers;
     private boolean checksLiterals;
@@ -82,7 +88,6 @@ public final class Planner {
         views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint());
         definedView = statement.getDefinesView();
         isLive = statement.hasLive();
-        writesRecords = statement.hasTarget();
         isLegacy = statement.hasTarget()
                 ? statement.getTarget().getKeepsOldResults()
                         || statement.getTarget().getHasLegacyDialect()
@@ -154,6 +159,8 @@ public final class Planner {
         if (!isLegacy) RareForms.check(select.getStatement(), differences::add);
         for (Token token : Lexer.tokens(select.getStatement()))
             if (token.isName()) (token.kind() == Token.Kind.QUOTED_NAME ? quotedNames : bareNames).add(token.name());
+        if (!isLegacy) TypeNames.check(select.getStatement());
+        lateralAliases.addAll(OuterColumns.lateralAliases(select.getStatement()));
         dialect.translate(query);
         return query;
     }
@@ -207,11 +214,11 @@ public final class Planner {
                         isLegacy,
                         needsWideJsonEach,
                         isLive,
-                        isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames)),
+                        isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames), lateralAliases, catalogColumns),
                 differences::add);
         NestedMacros.limit(query);
         mayMisreadLiterals = !isLegacy && Trees.any(query, QuotedLiterals::needsCheck);
-        hasUntypedLiteral = found.hasUntypedLiteral();
+        resolved = Optional.of(found);
         mayRoundText = found.mayRoundText();
         hasDivision = found.hasDivision();
         mayBeBinary = found.mayBeBinary();
@@ -226,27 +233,22 @@ public final class Planner {
         return found;
     }
 
+    /** Casts the quoted values in the set operations of the query that was last resolved. Its topics must have been replaced. */
+    public void typeLiterals(ObjectNode query) {
+        resolved.orElseThrow().setLiterals().apply(query, this::parseView);
+    }
+
     /** Returns the columns of the query that was last resolved, and checks its casts for {@link #notices}. */
     public List<DuckSession.Column> describe(String sql) {
-        List<DuckSession.Column> columns = duck.describe(sql);
+        List<DuckSession.Column> columns = resolved.orElseThrow().resultTypes().apply(duck.describe(sql));
         if (checksLiterals) QuotedConstants.check(duck, sql);
-        JsonNode plan = hasDecimals || mayDivideDecimals || mayMisreadLiterals || hasUntypedLiteral || mayRoundText
+        JsonNode plan = hasDecimals || mayDivideDecimals || mayMisreadLiterals || mayRoundText
                 ? ImplicitRounding.plan(duck, sql)
                 : Trees.object();
         if (mayMisreadLiterals) QuotedLiterals.check(plan);
         if (mayRoundText && QuotedLiterals.roundsText(plan))
             differences.add(
                     "a text is compared with an integer, which PostgreSQL refuses, and its fraction is rounded; cast the text to numeric");
-        if (hasUntypedLiteral && QuotedLiterals.turnsColumnIntoText(plan))
-            differences.add(
-                    "a quoted value turns its column of UNION, INTERSECT or EXCEPT into text, unlike in PostgreSQL; cast it, as in '2026-01-01'::date");
-        for (DuckSession.Column column : columns)
-            if (!isLegacy
-                    && !writesRecords
-                    && !column.type().equals("JSON")
-                    && ResultType.of(column.type()).element() == SqlType.JSON)
-                differences.add(
-                        "a row, a nested array or an array of JSON is sent as JSON; write to_json(value) to accept that, or value::text for PostgreSQL's notation");
         roundsDecimals = hasDecimals && ImplicitRounding.isIn(plan);
         dividesAsDoubles = mayDivideDecimals && ImplicitRounding.dividesAsDoubles(plan);
         return columns;
@@ -321,11 +323,12 @@ public final class Planner {
         CatalogFilter filter = new CatalogFilter(tables);
         // The values of a topic are not even surveyed for a statement such as SELECT count(*).
         boolean needsFields = Trees.any(query, Planner::mayNeedFields);
-        Map<JsonNode, TopicTable> columns = new java.util.IdentityHashMap<>();
+        Map<JsonNode, TopicTable> columns = new IdentityHashMap<>();
         List<Supplier<String>> selects = new ArrayList<>();
         for (TableReference named : tables) {
             if (named.isCatalog()) {
                 String select = catalog.select(named.schema(), named.name(), filter);
+                if (!isLegacy) catalogColumns.put(named.node(), duck.describe(select));
                 selects.add(() -> select);
                 continue;
             }
@@ -350,7 +353,10 @@ public final class Planner {
         for (int i = 0; i < tables.size(); i++)
             tables.get(i).replace(duck, selects.get(i).get());
         found.tableColumns().apply();
+        typeLiterals(query);
         List<String> parameterTypes = hasParameters ? typeParameters(query) : List.of();
+        // The type of a branch may depend on a parameter.
+        if (hasParameters) typeLiterals(query);
         String sql = duck.print(query);
         return found.padding().apply(new Plan(sql, describe(sql), parameterTypes, reads));
     }
@@ -412,7 +418,7 @@ public final class Planner {
                                 : SqlType.TEXT.typeName());
         }
         for (ObjectNode parameter : parameters) {
-            String type = types.get(number(parameter) - 1);
+            String type = types.get(number(parameter) - 1).replace("jsonb", "json");
             boolean isUnknown = type.equals(SqlType.TEXT.typeName())
                     && !(inferred.size() == count
                             && inferred.get(number(parameter) - 1).equals("VARCHAR"));

@@ -28,9 +28,6 @@ final class QuotedLiterals {
     /** In PostgreSQL these give no integer for a bigint. */
     private static final Pattern GIVES_NUMERIC = Pattern.compile("sum|div|sign|round|trunc|floor|ceil|ceiling");
 
-    private static final Pattern MAY_BE_TIME_OR_BOOLEAN =
-            Pattern.compile("(?is).*\\d.*|t|f|true|false|y|n|yes|no|on|off|-?infinity|epoch|now|today");
-
     private final DuckSession duck;
     private final JsonArithmetic arithmetic;
     private final Origins origins;
@@ -38,7 +35,6 @@ final class QuotedLiterals {
     /** The columns of table functions that may be integers. */
     private final Set<JsonNode> generated = Sets.newIdentityHashSet();
 
-    private boolean hasUntypedLiteral;
     private boolean mayRoundText;
 
     QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic, Origins origins) {
@@ -112,49 +108,6 @@ final class QuotedLiterals {
         return unquote(
                 column,
                 column.stream().filter(value -> number(value).isPresent()).toList());
-    }
-
-    /** Casts the quoted literals in such a column to its time or boolean type. DuckDB would turn the whole column into text. */
-    void castToCommonType(List<JsonNode> column) {
-        Optional<String> type = origins.of(column).stream()
-                .map(origin -> Trees.columnName(origin).equals("_timestamp")
-                        ? "TIMESTAMPTZ"
-                        : origin.at("/cast_type/type_info/expr/type_name")
-                                .asText(origin.at("/cast_type/id")
-                                        .asText(origin.at("/value/type/id").asText())))
-                .filter(name -> name.matches("(?i)boolean|date|interval|uuid|time(stamp)?(tz| with time zone)?"))
-                .findFirst();
-        hasUntypedLiteral |= type.isEmpty()
-                && column.stream().anyMatch(value -> arithmetic.of(value) == Representation.OTHER)
-                && column.stream()
-                        .anyMatch(value -> Trees.isString(value)
-                                && MAY_BE_TIME_OR_BOOLEAN
-                                        .matcher(value.at("/value/value").asText())
-                                        .matches());
-        for (JsonNode value : column)
-            if (type.isPresent() && Trees.isString(value)) {
-                String cast = "CAST(" + duck.printExpression(value) + " AS " + type.get() + ")";
-                // PostgreSQL refuses a label such as 'total' among dates, and 0.3.0 did not.
-                if (duck.value("SELECT TRY_" + cast) != null)
-                    Trees.replace((ObjectNode) value, duck.parseExpression(cast));
-            }
-    }
-
-    /** Whether {@link #castToCommonType} has left a literal beside values of an unknown type. */
-    boolean hasUntypedLiteral() {
-        return hasUntypedLiteral;
-    }
-
-    /** Whether a set operation turns a column of another type into text. @param plan from {@link ImplicitRounding#plan} */
-    static boolean turnsColumnIntoText(JsonNode plan) {
-        for (JsonNode operation : Trees.all(plan, node -> Trees.type(node).matches("LOGICAL_(UNION|EXCEPT|INTERSECT)")))
-            for (JsonNode branch : operation.path("children"))
-                for (JsonNode column : branch.path("expressions"))
-                    if (Trees.type(column).equals("OPERATOR_CAST")
-                            && ImplicitRounding.isImplicit(column)
-                            && column.at("/return_type/id").asText().equals("VARCHAR")
-                            && !column.at("/arguments/0/id").asText().matches("VARCHAR|.*NULL.*")) return true;
-        return false;
     }
 
     private boolean unquote(List<JsonNode> values, List<JsonNode> quoted) {
@@ -231,7 +184,7 @@ final class QuotedLiterals {
                 .isPresent();
     }
 
-    private static Optional<BigDecimal> number(JsonNode node) {
+    static Optional<BigDecimal> number(JsonNode node) {
         String text = node.path("value").path("value").asText();
         return Trees.isString(node) && NUMBER.matcher(text).matches()
                 ? Optional.of(new BigDecimal(text.strip()))

@@ -87,11 +87,12 @@ public record FieldType(Kind kind, String sql, int scale) {
             case INT2, INT4, INT8 -> BIGINT;
             case FLOAT4, FLOAT8 -> DOUBLE;
             case NUMERIC -> decimal(column.scale());
-            case JSON -> column.isJsonb() ? JSONB : JSON;
+            case JSON -> JSON;
+            case JSONB -> JSONB;
             case BYTEA -> formatted("BLOB");
             case TIMESTAMPTZ -> formatted("TIMESTAMP WITH TIME ZONE");
             case UUID, DATE, TIME, TIMESTAMP -> formatted(column.type().name());
-            case TEXT, INTERVAL -> TEXT;
+            case TEXT, INTERVAL, RECORD -> TEXT;
         };
     }
 

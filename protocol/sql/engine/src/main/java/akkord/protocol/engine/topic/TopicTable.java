@@ -4,6 +4,7 @@ import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.grpc.engine.FieldSummary;
 import akkord.protocol.sql.DeclaredColumn;
 import akkord.protocol.sql.Lexer;
+import akkord.protocol.sql.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -69,7 +70,7 @@ public record TopicTable(String topic, List<Field> fields, boolean decodesKeys, 
     public List<DuckSession.Column> columns() {
         List<DuckSession.Column> columns = new ArrayList<>();
         for (Field field : fields)
-            columns.add(new DuckSession.Column(field.column(), field.type().sql()));
+            columns.add(new DuckSession.Column(field.column(), field.type().sql(), field.type().kind() == FieldType.Kind.JSONB ? SqlType.JSONB.typeName() : ""));
         for (RecordColumn column : RECORD)
             if (column != RecordColumn.TOMBSTONE)
                 columns.add(new DuckSession.Column(column.columnName(), column.sqlType()));

@@ -49,12 +49,12 @@ public record Declarations(Columns columns) {
             case INT2, INT4, INT8 -> Field.Kind.LONG;
             case FLOAT4, FLOAT8 -> Field.Kind.DOUBLE;
             case NUMERIC -> Field.Kind.DECIMAL;
-            case JSON -> Field.Kind.JSON;
+            case JSON, JSONB -> Field.Kind.JSON;
             case BYTEA -> Field.Kind.BYTES;
             case DATE -> Field.Kind.DATE;
             case TIMESTAMP -> Field.Kind.LOCAL_TIMESTAMP;
             case TIMESTAMPTZ -> Field.Kind.TIMESTAMP;
-            case UUID, TIME, TEXT, INTERVAL -> Field.Kind.STRING;
+            case UUID, TIME, TEXT, INTERVAL, RECORD -> Field.Kind.STRING;
         };
     }
 

@@ -246,6 +246,7 @@ final class Executions {
         return SqlRequest.newBuilder()
                 .setStatement(query.text())
                 .addAllParameters(parameters)
+                .setPostgresTypes(true)
                 .setTimeZone(settings.timeZone())
                 .setTimeoutMs(settings.timeoutMillis());
     }

@@ -23,6 +23,7 @@ public final class BinaryValues {
     private static final int TEXT_GROWTH_MAX = 4;
 
     private static final int SHORT_TEXT_CHARS_MAX = 1 << 20;
+    private static final int JSONB_VERSION = 1;
 
     private BinaryValues() {}
 
@@ -46,7 +47,8 @@ public final class BinaryValues {
 
     static void write(String type, String text, ByteBuf out) {
         try {
-            if (SqlType.isArray(type)) writeArray(TypeOids.element(type), ArrayText.parse(text), out);
+            if (SqlType.isArray(type)) BinaryNested.writeArray(type, text, out);
+            else if (type.endsWith(")")) BinaryNested.writeRow(type, text, out);
             else write(TypeOids.element(type), text, out);
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException outOfRange) {
             throw new SqlFailure(
@@ -57,7 +59,6 @@ public final class BinaryValues {
 
     private static String readWhole(int oid, ByteBuf in) {
         String type = TypeOids.name(oid);
-        if (oid == TypeOids.JSONB) in.skipBytes(1);
         String text;
         if (oid == TypeOids.OID) text = Long.toString(in.readUnsignedInt());
         else text = SqlType.isArray(type) ? readArray(in) : read(TypeOids.element(type), in);
@@ -75,6 +76,8 @@ public final class BinaryValues {
             case FLOAT8 -> Double.toString(in.readDouble());
             case NUMERIC -> BinaryNumeric.read(in);
             case TEXT, JSON -> Request.utf8(rest(in));
+            case JSONB -> Request.utf8(rest(in.skipBytes(1)));
+            case RECORD -> throw malformed();
             case BYTEA -> "\\x" + HexFormat.of().formatHex(rest(in));
             case UUID -> new UUID(in.readLong(), in.readLong()).toString();
             case DATE -> BinaryTimes.dateText(in.readInt());
@@ -95,6 +98,8 @@ public final class BinaryValues {
             case FLOAT8 -> out.writeDouble(Double.parseDouble(text));
             case NUMERIC -> BinaryNumeric.write(text, out);
             case TEXT, JSON -> out.writeBytes(text.getBytes(UTF_8));
+            case JSONB -> out.writeByte(JSONB_VERSION).writeBytes(text.getBytes(UTF_8));
+            case RECORD -> throw new IllegalArgumentException("a row needs the types of its fields");
             case BYTEA -> out.writeBytes(HexFormat.of().parseHex(text, "\\x".length(), text.length()));
             case UUID -> out.writeBytes(HexFormat.of().parseHex(text.replace("-", "")));
             case DATE -> out.writeInt(BinaryTimes.days(text));
@@ -122,18 +127,6 @@ public final class BinaryValues {
             elements.add(element);
         }
         return ArrayText.format(elements);
-    }
-
-    private static void writeArray(SqlType type, List<@Nullable String> elements, ByteBuf out) {
-        out.writeInt(elements.isEmpty() ? 0 : 1)
-                .writeInt(elements.contains(null) ? 1 : 0)
-                .writeInt(type.oid());
-        if (!elements.isEmpty()) out.writeInt(elements.size()).writeInt(1);
-        for (String element : elements) {
-            int start = out.writeInt(-1).writerIndex();
-            if (element != null)
-                out.setInt(start - Integer.BYTES, write(type, element, out).writerIndex() - start);
-        }
     }
 
     private static byte[] rest(ByteBuf in) {

@@ -13,7 +13,6 @@ public final class TypeOids {
     public static final int UNSPECIFIED = 0;
 
     static final int OID = 26;
-    static final int JSONB = 3802;
 
     private static final int UNKNOWN = 705;
     private static final Map<Integer, String> NAMES = names();
@@ -35,19 +34,18 @@ public final class TypeOids {
     }
 
     static SqlType element(String type) {
-        return SqlType.elementOf(type).orElse(SqlType.TEXT);
+        return SqlType.innermostOf(type);
     }
 
     private static Map<Integer, String> names() {
         Map<Integer, String> names = new HashMap<>();
-        for (SqlType type : SqlType.values()) add(names, type, type.oid(), type.arrayOid());
+        for (SqlType type : SqlType.values()) if (type != SqlType.RECORD) add(names, type, type.oid(), type.arrayOid());
         // "char", name, bpchar and varchar
         add(names, SqlType.TEXT, 18, 1002);
         add(names, SqlType.TEXT, 19, 1003);
         add(names, SqlType.TEXT, 1042, 1014);
         add(names, SqlType.TEXT, 1043, 1015);
         add(names, SqlType.INT8, OID, 1028);
-        add(names, SqlType.JSON, JSONB, 3807);
         return names;
     }
 
