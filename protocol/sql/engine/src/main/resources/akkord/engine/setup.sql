@@ -186,6 +186,7 @@ CREATE MACRO pg_series_start(start, stop) AS cast_to_type(start, replace_type(co
 CREATE MACRO pg_field_types(fields) AS json_type(to_json(pg_json_as_text(fields)), '$.*');
 CREATE MACRO pg_row_is_null(fields) AS coalesce(list_distinct(pg_field_types(fields)) = ['NULL'], true);
 CREATE MACRO pg_row_is_not_null(fields) AS coalesce(NOT list_contains(pg_field_types(fields), 'NULL'), false);
+CREATE MACRO pg_unknown_type() AS CAST('unknown' AS VARCHAR);
 CREATE MACRO pg_row_or_null(fields, is_present) AS CASE WHEN is_present THEN fields END;
 CREATE MACRO pg_unpadded(text, length) AS rtrim(text, ' ');
 CREATE MACRO pg_padded(text, length) AS rpad(text, length, ' ');

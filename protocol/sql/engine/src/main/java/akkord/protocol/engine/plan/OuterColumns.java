@@ -79,6 +79,9 @@ final class OuterColumns {
 
     /** Returns the scopes for a subquery in FROM, or for the arguments of a table function. */
     List<List<Column>> enter(JsonNode table, List<List<Column>> outer) {
+        // A join with an alias is parsed as a subquery, whose star has no place in the text.
+        JsonNode item = table.at("/subquery/node/select_list/0");
+        if (Trees.type(table.at("/subquery/node/from_table")).equals("JOIN") && Trees.is(item, "STAR") && !item.path("query_location").canConvertToInt()) return outer;
         List<List<Column>> scopes = new ArrayList<>(outer);
         scopes.replaceAll(scope -> {
             if (kinds.get(scope) != Scope.LEFT) return scope;

@@ -65,7 +65,7 @@ final class TypeNames {
     void rewrite(ObjectNode call, Column argument) {
         JsonNode value = call.at("/children/0");
         if (Trees.isString(value) || value.at("/value/is_null").asBoolean()) {
-            Trees.replace(call, duck.parseExpression("CAST('unknown' AS VARCHAR)"));
+            Trees.replace(call, duck.parseExpression("pg_unknown_type()"));
             return;
         }
         if (!argument.isJsonNumber() && !hasSameType(List.of(value), Sets.newIdentityHashSet())) throw refusal();
