@@ -280,6 +280,7 @@ final class ColumnNames {
         for (int i = 0; i < columns.size(); i++) {
             List<JsonNode> cells = new ArrayList<>();
             for (JsonNode row : rows) if (row.has(i)) cells.add(row.get(i));
+            if (!rules.isLegacy()) SetLiterals.castFirst(cells);
             columns.set(i, withTypedLiterals(columns.get(i).with(new Value(jsonb.unify(cells), cells))));
         }
         return columns;
@@ -492,7 +493,7 @@ final class ColumnNames {
         if (topics.containsKey(table) ? !rules.isLive() : table.has("function"))
             columns.replaceAll(column -> {
                 JsonNode source = tableColumns.add(table, column.column());
-                if (topics.containsKey(table)) types.addTopicColumn(source);
+                types.addColumn(source, topics.containsKey(table) ? List.of() : List.of(table.path("function")));
                 assign(source, column);
                 quoted.addColumn(table, source);
                 jsonb.set(source, column.jsonb().kind());
@@ -576,6 +577,7 @@ final class ColumnNames {
     /** Handles the name of a table as a value, which is a row of its columns. */
     private void followWholeRow(ObjectNode node, List<List<Column>> scopes) {
         List<Column> fields = WholeRows.fields(node, scopes);
+        if (!fields.isEmpty()) types.addColumn(node, List.of());
         if (!fields.isEmpty()) rows.rewriteRow(node, fields);
         for (Column field : fields) {
             padded.leaveUnpadded(field.jsonb().sources());

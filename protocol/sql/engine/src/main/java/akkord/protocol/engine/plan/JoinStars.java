@@ -77,7 +77,12 @@ final class JoinStars {
         if (star != null) {
             isComplete &= !star.expression().path("relation_name").asText().isEmpty()
                     && !star.names().isEmpty();
-            return new ArrayList<>(List.of(new Item(star.expression().deepCopy(), new ArrayList<>(star.names()))));
+            List<Item> whole = new ArrayList<>(List.of(new Item(star.expression().deepCopy(), new ArrayList<>(star.names()))));
+            if (!table.path("with_ordinality").asText().equals("WITH_ORDINALITY")) return whole;
+            // DuckDB takes no star after the name of such a table.
+            List<Item> columns = new ArrayList<>();
+            for (String name : star.names()) columns.add(new Item(take(whole, name), List.of(name)));
+            return columns;
         }
         String kind = table.path("join_type").asText();
         List<Item> left = items(table.path("left"));

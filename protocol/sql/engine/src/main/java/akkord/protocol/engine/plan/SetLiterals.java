@@ -10,6 +10,7 @@ import akkord.protocol.sql.SqlState;
 import akkord.protocol.sql.SqlType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ final class SetLiterals {
                     + "|(today|tomorrow|yesterday).*|now|epoch|allballs|[-+]?infinity|tru?|fa(ls?)?|y(es?)?|no?|on|off?");
 
     /** @param position of the column, from 1 */
-    private record Untyped(List<ObjectNode> literals, ObjectNode otherBranch, int position) {}
+    private record Untyped(List<ObjectNode> literals, ObjectNode otherBranch, int position, boolean hasJsonb) {}
 
     private final DuckSession duck;
     private final List<Untyped> pending = new ArrayList<>();
@@ -42,15 +43,27 @@ final class SetLiterals {
         for (int i = 0; i < width; i++) {
             List<ObjectNode> literals = new ArrayList<>();
             List<ObjectNode> others = new ArrayList<>();
+            boolean hasJsonb = false;
             for (int branch = 0; branch < branches.size(); branch++) {
                 Column column = columns.get(branch).size() == width ? columns.get(branch).get(i) : Column.unknown("", "");
+                hasJsonb |= column.jsonb().kind() == JsonbValues.Kind.ARRAY;
                 int before = literals.size();
                 for (JsonNode item : branches.get(branch).path("select_list"))
                     if (Trees.isString(item) && column.jsonb().sources().stream().anyMatch(source -> source == item)) literals.add((ObjectNode) item);
                 if (literals.size() == before && !column.representation().isText()) others.add(branches.get(branch));
             }
-            if (!literals.isEmpty() && !others.isEmpty()) pending.add(new Untyped(literals, others.get(0), i + 1));
+            if (!literals.isEmpty() && !others.isEmpty()) pending.add(new Untyped(literals, others.get(0), i + 1, hasJsonb));
         }
+    }
+
+    /** Gives a quoted value in the first row of VALUES the type of a later cast. DuckDB does so only in the other rows. */
+    static void castFirst(List<JsonNode> column) {
+        if (!Trees.isString(column.get(0))) return;
+        for (JsonNode other : column)
+            if (other.at("/cast_type/type_info/expr/type_name").asText(other.at("/cast_type/id").asText()).matches("(?i)boolean|date|interval|uuid|time.*")) {
+                Trees.replace((ObjectNode) column.get(0), other.<ObjectNode>deepCopy().set("child", column.get(0)));
+                return;
+            }
     }
 
     /** Casts the values. The query's topics must have been replaced. @param parser translates a query in PostgreSQL's dialect */
@@ -58,7 +71,7 @@ final class SetLiterals {
         for (Untyped column : pending) {
             column.literals().removeIf(literal -> !Trees.isString(literal));
             if (column.literals().isEmpty()) continue;
-            typeOf(query, column).ifPresent(type -> column.literals().forEach(literal -> cast(literal, type, parser)));
+            typeOf(query, column).ifPresent(type -> column.literals().forEach(literal -> cast(literal, column.hasJsonb() ? "JSONB[]" : type, parser)));
         }
     }
 
@@ -84,7 +97,7 @@ final class SetLiterals {
 
     private void cast(ObjectNode literal, String duckType, Function<String, ObjectNode> parser) {
         ResultType type = ResultType.of(duckType);
-        String name = duckType.matches("JSON\\[]|TIME WITH.*") ? duckType : type.name();
+        String name = duckType.matches("JSONB?\\[]") ? duckType : duckType.startsWith("TIME WITH") ? "timetz" : type.name();
         if (name.equals(SqlType.TEXT.typeName())) return;
         String text = literal.at("/value/value").asText();
         boolean isNumber = type.element().isNumber() && !type.isArray();

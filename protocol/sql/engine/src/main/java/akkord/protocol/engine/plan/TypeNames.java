@@ -15,7 +15,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,7 +27,7 @@ final class TypeNames {
     private static final Pattern HAS_FIXED_TYPE = Pattern.compile(
             "(COMPARE|CONJUNCTION)_.*|OPERATOR_(NOT|IS_.*)|!?~~\\*?|bool_(and|or)|count(_star)?|row_number|(dense_)?rank|pg_int4|random"
                     + "|lower|upper|concat(_ws)?|[lrb]?trim|replace|md5|string_agg|pg_text|row|pg_to_json|pg_jsonb(_array|_concatenate)?"
-                    + "|pg_json_(member.*|build_.*|unquoted)|now|age|timezone|to_timestamp|make_(date|time.*)|gen_random_uuid");
+                    + "|pg_json_(member.*|build_.*|unquoted|.*pairs|array_elements.*)|postgres_.*_length_\\d|starts_with|regexp_matches|now|age|timezone|to_timestamp|make_(date|time.*)|gen_random_uuid");
     private static final Pattern TYPED_BY_OPERANDS =
             Pattern.compile("[-+*/%]|//|\\|\\||abs|ARRAY_(CONSTRUCTOR|EXTRACT)|list_value|array_agg|unnest|pg_subscript");
     private static final Pattern NESTS_ONLY_IN_DUCKDB = Pattern.compile(
@@ -34,7 +36,7 @@ final class TypeNames {
     private final DuckSession duck;
     private final Origins origins;
     private final JsonArithmetic arithmetic;
-    private final Set<JsonNode> topicColumns = Sets.newIdentityHashSet();
+    private final Map<JsonNode, List<JsonNode>> columns = new IdentityHashMap<>();
 
     TypeNames(DuckSession duck, Origins origins, JsonArithmetic arithmetic) {
         this.duck = duck;
@@ -57,8 +59,9 @@ final class TypeNames {
         if (asksForType && hasHiddenType) throw refusal();
     }
 
-    void addTopicColumn(JsonNode column) {
-        topicColumns.add(column);
+    /** Notes a column or the row of a table. @param calls its table function, if it has one */
+    void addColumn(JsonNode column, List<JsonNode> calls) {
+        columns.put(column, calls);
     }
 
     /** Rewrites a call of {@code pg_typeof}. Its argument must have been rewritten before. */
@@ -84,7 +87,10 @@ final class TypeNames {
     private boolean hasSameType(JsonNode source, Set<JsonNode> seen) {
         String operation = Trees.operation(source);
         if (Trees.is(source, "CONSTANT")) return !source.at("/value/type/id").asText().equals("DOUBLE");
-        if (Trees.is(source, "COLUMN_REF")) return topicColumns.contains(source) || arithmetic.of(source) != Representation.OTHER;
+        List<JsonNode> calls = columns.get(source);
+        if (calls != null) return hasSameType(calls, seen);
+        if (operation.equals("date_trunc")) return isTime(source.at("/children/1"));
+        if (Trees.is(source, "COLUMN_REF")) return isTime(source) || arithmetic.of(source) != Representation.OTHER;
         if (arithmetic.of(source) == Representation.QUOTIENT) return false;
         // The difference of two dates is a bigint in DuckDB.
         if (operation.equals("-") && arithmetic.of(source.at("/children/1")) == Representation.OTHER && source.path("children").size() == 2)
