@@ -80,7 +80,7 @@ final class ExactQueries {
             SELECT numeric '1.23456', float '0.123456789012', char(3) 'a', (1.5::numeric * 2.5::numeric)::text, (round(5) / 2)::float8, array_to_string(ARRAY[true, NULL], ','), cardinality(ARRAY[[1, 2]])
             SELECT date '2026-01-02', true UNION SELECT '2026-1-1', 't' ORDER BY 1
             SELECT make_date(2026, 1, 1), 1 < 2, ARRAY['a'], 'a'::bytea, sqrt(4) UNION SELECT '2026-1-1', 't', '{ a }', '\\x61', '2.0'
-            SELECT ARRAY['1'::jsonb], d FROM (VALUES ('2026-1-1'), (date '2026-01-02')) t(d) UNION SELECT '{"[1,2]"}', NULL ORDER BY d
+            SELECT ARRAY['1'::jsonb], d FROM (VALUES ('2026-1-1'), (date '2026-01-02')) t(d) UNION ALL SELECT '{"[1,2]"}', NULL ORDER BY d
             SELECT '09' INTERSECT SELECT * FROM generate_series(8, 10)
             WITH t(d) AS (VALUES (make_date(2026, 1, 1)), ('2026-1-2')) SELECT d, (SELECT max(x) + 1 FROM (SELECT d + 1 EXCEPT SELECT '2026-1-2') s(x)) FROM t ORDER BY d
             SELECT max(make_time(n::int, 0, 0)), NULL FROM generate_series(9, 10) n UNION SELECT '9:00', '01' UNION SELECT '09:00', '01' ORDER BY 1

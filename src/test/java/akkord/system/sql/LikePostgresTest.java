@@ -98,7 +98,9 @@ class LikePostgresTest {
             List<String> values = new ArrayList<>();
             for (int i = 1; i <= row.getMetaData().getColumnCount(); i++)
                 values.add(row.getMetaData().getColumnTypeName(i) + " "
-                        + (row.getObject(i) instanceof java.sql.Array array ? Arrays.deepToString((Object[]) array.getArray()) : row.getObject(i)));
+                        + (row.getObject(i) instanceof java.sql.Array array
+                                ? Arrays.deepToString((Object[]) array.getArray())
+                                : row.getObject(i)));
             return values;
         }
     }

@@ -46,7 +46,8 @@ public record DeclaredColumn(String name, SqlType type, int scale) {
         while (in.peek(0).isName()) words.add(in.name());
         String name = words.toString();
         for (SqlType type : SqlType.values())
-            if (type != SqlType.INTERVAL && type != SqlType.RECORD
+            if (type != SqlType.INTERVAL
+                    && type != SqlType.RECORD
                     && (type.typeName().equals(name) || type.longName().equals(name) || type == SYNONYMS.get(name)))
                 return type;
         throw new SqlFailure(SqlState.UNDEFINED_OBJECT, "a column cannot have the type \"" + name + "\"")

@@ -73,7 +73,8 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
         boolean usesPostgresTypes = request.getPostgresTypes() && !setup.getLegacyDialect();
         return database.get()
                 .withPrepared(
-                        new PreparedQuery.Text(lookup.sql(), lookup.rows().types(), request.getTimeZone(), usesPostgresTypes),
+                        new PreparedQuery.Text(
+                                lookup.sql(), lookup.rows().types(), request.getTimeZone(), usesPostgresTypes),
                         () -> new ResultRows(lookup.columns(), usesPostgresTypes, setup.getRowBytesMax()),
                         query -> {
                             link.respond(SqlResponse.newBuilder()
@@ -93,7 +94,8 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
 
     private long query(DuckSession duck, Planner planner) {
         Plan plan = planner.plan();
-        ResultRows result = new ResultRows(plan.columns(), statement.getRequest().getPostgresTypes(), setup.getRowBytesMax());
+        ResultRows result =
+                new ResultRows(plan.columns(), statement.getRequest().getPostgresTypes(), setup.getRowBytesMax());
         link.respond(SqlResponse.newBuilder()
                 .setColumns(SqlColumns.newBuilder()
                         .addAllColumns(result.columns())

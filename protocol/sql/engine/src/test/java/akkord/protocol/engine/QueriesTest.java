@@ -123,6 +123,7 @@ class QueriesTest {
             pg_typeof(s::varchar) FROM t; cannot tell; varchar
             make_date(2026, 1, 1) EXCEPT SELECT 'Jan 1 2026'; type of the other side; 2026-01-01
             (SELECT to_json(g) FROM (SELECT 1 AS a) g) FROM generate_series(1, 1) g; nearer table; {"a":1}
+            x FROM (SELECT 1, 3 x) a NATURAL JOIN (SELECT 2, 3 x) b; without a name; 3
             (ARRAY[[1, 2]])[1]; write list_extract; {1,2}
             (ARRAY[1] || '{2}') IS NULL; write ARRAY; f
             'ab'::bytea = '\\x6162'; need a cast; f

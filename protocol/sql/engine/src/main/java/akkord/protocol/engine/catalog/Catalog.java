@@ -143,7 +143,9 @@ public final class Catalog {
         wanted.forEach((name, oid) -> {
             int number = 0;
             for (DuckSession.Column column : columnsOf(name, wanted.size() == 1)) {
-                String typeName = column.postgresType().isEmpty() ? ResultType.of(column.type()).name() : column.postgresType();
+                String typeName = column.postgresType().isEmpty()
+                        ? ResultType.of(column.type()).name()
+                        : column.postgresType();
                 SqlType type = SqlType.innermostOf(typeName);
                 rows.add(List.of(
                         oid,

@@ -148,7 +148,8 @@ public final class TreeDialect {
     /** Whether the table has the form that {@link #selectFromScalars} gives it. */
     public static boolean isScalarInFrom(JsonNode table) {
         JsonNode call = table.at("/subquery/node/select_list/0");
-        return call.path("alias").equals(table.path("alias")) && SCALARS_IN_FROM.stream().anyMatch(Trees.functionName(call)::contains);
+        return call.path("alias").equals(table.path("alias"))
+                && SCALARS_IN_FROM.stream().anyMatch(Trees.functionName(call)::contains);
     }
 
     /** DuckDB computes an aggregate's argument also for the rows that FILTER leaves out, and so fails {@code sum(a / b) FILTER (WHERE b > 0)}. */

@@ -143,7 +143,8 @@ sealed interface Notation {
             List<@Nullable String> texts = new ArrayList<>();
             for (JsonText.Member part : JsonText.members(value))
                 texts.add(part.isNull() ? null : element.text(part.json()));
-            if (element instanceof Array && texts.stream().allMatch(text -> text == null || text.equals("{}"))) return "{}";
+            if (element instanceof Array && texts.stream().allMatch(text -> text == null || text.equals("{}")))
+                return "{}";
             return element instanceof Array
                     ? texts.stream()
                             .map(text -> text == null ? "NULL" : text)

@@ -22,14 +22,18 @@ public final class PostgresTypes {
     static String longName(String duckType, boolean hasJsonb) {
         String name = inPlaceOfJson(duckType, hasJsonb);
         if (name.isEmpty()) name = ResultType.of(duckType).name();
-        return (duckType.startsWith("TIME WITH") ? "time with time zone" : SqlType.innermostOf(name).longName())
+        return (duckType.startsWith("TIME WITH")
+                        ? "time with time zone"
+                        : SqlType.innermostOf(name).longName())
                 + (SqlType.isArray(name) ? SqlType.ARRAY : "");
     }
 
     private static String name(Notation type, boolean hasJsonb) {
         if (type instanceof Notation.Array array) return name(array.element(), hasJsonb) + SqlType.ARRAY;
         if (type instanceof Notation.Row row)
-            return row.fields().stream().map(field -> name(field, hasJsonb)).collect(Collectors.joining(",", "record(", ")"));
+            return row.fields().stream()
+                    .map(field -> name(field, hasJsonb))
+                    .collect(Collectors.joining(",", "record(", ")"));
         SqlType scalar = ((Notation.Scalar) type).type().element();
         return (hasJsonb && scalar == SqlType.JSON ? SqlType.JSONB : scalar).typeName();
     }

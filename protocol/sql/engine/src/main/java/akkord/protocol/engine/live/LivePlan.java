@@ -217,7 +217,9 @@ final class LivePlan {
             TableReference stream, WindowCall window, String batch, Optional<Partials> partials) {
         try {
             LiveWindows split = new LiveWindows(duck, window, stream.alias(), batch, partials);
-            List<DuckSession.Column> expected = columns.stream().map(column -> new DuckSession.Column(column.name(), column.type())).toList();
+            List<DuckSession.Column> expected = columns.stream()
+                    .map(column -> new DuckSession.Column(column.name(), column.type()))
+                    .toList();
             return duck.describe(duck.print(query)).equals(expected) ? Optional.of(split) : Optional.empty();
         } catch (DuckSession.Failed unfit) {
             // such as the average of intervals

@@ -169,7 +169,8 @@ final class ColumnNames {
             Multiset<String> lateralAliases,
             Map<JsonNode, List<DuckSession.Column>> catalogColumns) {}
 
-    private ColumnNames(DuckSession duck, JsonNode query, Map<JsonNode, TopicTable> topics, Rules rules, Consumer<String> notices) {
+    private ColumnNames(
+            DuckSession duck, JsonNode query, Map<JsonNode, TopicTable> topics, Rules rules, Consumer<String> notices) {
         arithmetic = new JsonArithmetic(duck);
         quoted = new QuotedLiterals(duck, arithmetic, origins);
         padded = new PaddedTexts(duck, origins, notices);
@@ -382,7 +383,8 @@ final class ColumnNames {
                                 query.path("aliases")));
         }
         result.replaceAll(this::withTypedLiterals);
-        if (!rules.isLegacy() && !query.path("setop_type").asText().equals("UNION_BY_NAME")) setLiterals.add(Trees.branches(query), branches);
+        if (!rules.isLegacy() && !query.path("setop_type").asText().equals("UNION_BY_NAME"))
+            setLiterals.add(Trees.branches(query), branches);
         clauses.setOperation((ObjectNode) query, result);
         return result;
     }
@@ -450,7 +452,8 @@ final class ColumnNames {
         else if (table.has("function"))
             columns = List.of(Column.unknown("", Trees.functionName(table.path("function"))));
         else if (rules.catalogColumns().containsKey(table))
-            for (DuckSession.Column column : rules.catalogColumns().get(table)) columns.add(Column.unknown("", column.name()));
+            for (DuckSession.Column column : rules.catalogColumns().get(table))
+                columns.add(Column.unknown("", column.name()));
         else columns = ctes.getOrDefault(name.toLowerCase(Locale.ROOT), List.of());
         columns = named(table, alias.isEmpty() ? name : alias, columns);
         int argument = 0;
@@ -486,7 +489,8 @@ final class ColumnNames {
     /** Returns the columns of a table in FROM under their aliases. */
     private List<Column> named(JsonNode table, String name, List<Column> own) {
         if (table.path("with_ordinality").asText().equals("WITH_ORDINALITY"))
-            own = Stream.concat(own.stream(), Stream.of(Column.unknown("", "ordinality"))).toList();
+            own = Stream.concat(own.stream(), Stream.of(Column.unknown("", "ordinality")))
+                    .toList();
         List<Column> columns = renamed(own, name, table.path("column_name_alias"));
         stars.add(table, name, columns);
         // A live query replaces its topics several times.
@@ -511,6 +515,9 @@ final class ColumnNames {
             if (!isNatural && names.stream().noneMatch(column.column()::equalsIgnoreCase)) continue;
             for (Column other : left)
                 if (other.column().equalsIgnoreCase(column.column())) {
+                    // PostgreSQL gives both the same name, and DuckDB does not.
+                    if (column.column().isEmpty() && !rules.isLegacy())
+                        throw JoinStars.unnamedColumns();
                     merged.add(column);
                     clauses.match(other.jsonb().and(column.jsonb()));
                 }
@@ -556,7 +563,9 @@ final class ColumnNames {
             subqueries.getOrDefault(node.at("/subquery/node"), List.of()).forEach(found -> origins.add(node, found));
         if (!rules.isLegacy()) {
             if (column.isEmpty()) followWholeRow(expression, scopes);
-            if (Trees.functionName(node).equals("pg_typeof") && node.path("children").size() == 1) types.rewrite(expression, valueOf(node.at("/children/0"), ""));
+            if (Trees.functionName(node).equals("pg_typeof")
+                    && node.path("children").size() == 1)
+                types.rewrite(expression, valueOf(node.at("/children/0"), ""));
             rows.rewriteTest(expression);
             if (Trees.operands(node).stream().allMatch(operand -> jsonb.of(operand) == Kind.OTHER))
                 quoted.rewrite(node);

@@ -50,7 +50,11 @@ final class JoinStars {
             else expanded.add(item);
         if (isComplete) select.set("select_list", expanded);
         // PostgreSQL has neither RENAME nor COLUMNS, so their order stays.
-        else hasFailed |= !Trees.any(from, star -> !star.path("rename_list").isEmpty() || star.path("columns").asBoolean());
+        else
+            hasFailed |= !Trees.any(
+                    from,
+                    star -> !star.path("rename_list").isEmpty()
+                            || star.path("columns").asBoolean());
     }
 
     /** Refuses a star that could not be expanded. Call it once DuckDB has bound the query, since a missing column has a better error. */
@@ -58,6 +62,10 @@ final class JoinStars {
         if (hasFailed)
             throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "* cannot put the common columns of this join first")
                     .withHint("Name the columns, or write a.*, b.*.");
+    }
+
+    static SqlFailure unnamedColumns() {
+        return new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "both sides of a NATURAL JOIN have a column without a name").withHint("Name them with AS.");
     }
 
     private static boolean joinsByName(JsonNode table) {
@@ -77,7 +85,8 @@ final class JoinStars {
         if (star != null) {
             isComplete &= !star.expression().path("relation_name").asText().isEmpty()
                     && !star.names().isEmpty();
-            List<Item> whole = new ArrayList<>(List.of(new Item(star.expression().deepCopy(), new ArrayList<>(star.names()))));
+            List<Item> whole =
+                    new ArrayList<>(List.of(new Item(star.expression().deepCopy(), new ArrayList<>(star.names()))));
             if (!table.path("with_ordinality").asText().equals("WITH_ORDINALITY")) return whole;
             // DuckDB takes no star after the name of such a table.
             List<Item> columns = new ArrayList<>();

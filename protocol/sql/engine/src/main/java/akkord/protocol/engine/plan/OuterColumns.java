@@ -39,6 +39,7 @@ final class OuterColumns {
     private final Map<List<Column>, Scope> kinds = new IdentityHashMap<>();
     /** The references in GROUP BY and QUALIFY, which may name a result. */
     private final Set<JsonNode> resultReaders = Sets.newIdentityHashSet();
+
     private final Multiset<String> laterals;
     private final Multiset<String> subqueries = HashMultiset.create();
 
@@ -65,7 +66,8 @@ final class OuterColumns {
         if (Trees.type(table).equals("JOIN")) {
             nameSubqueries(table.path("left"), place + "l");
             nameSubqueries(table.path("right"), place + "r");
-        } else if (table.has("subquery") && table.path("alias").asText().isEmpty()) ((ObjectNode) table).put("alias", UNNAMED + place);
+        } else if (table.has("subquery") && table.path("alias").asText().isEmpty())
+            ((ObjectNode) table).put("alias", UNNAMED + place);
     }
 
     void addResult(JsonNode select, List<Column> result) {
@@ -82,7 +84,9 @@ final class OuterColumns {
     List<List<Column>> enter(JsonNode table, List<List<Column>> outer) {
         // A join with an alias is parsed as a subquery, whose star has no place in the text.
         JsonNode item = table.at("/subquery/node/select_list/0");
-        if (Trees.type(table.at("/subquery/node/from_table")).equals("JOIN") && Trees.is(item, "STAR") && !item.path("query_location").canConvertToInt()) return outer;
+        if (Trees.type(table.at("/subquery/node/from_table")).equals("JOIN")
+                && Trees.is(item, "STAR")
+                && !item.path("query_location").canConvertToInt()) return outer;
         List<List<Column>> scopes = new ArrayList<>(outer);
         scopes.replaceAll(scope -> {
             if (kinds.get(scope) != Scope.LEFT) return scope;
@@ -96,8 +100,11 @@ final class OuterColumns {
     private Scope leftSideOf(JsonNode table) {
         String alias = table.path("alias").asText();
         if (!table.has("subquery") || TreeDialect.isScalarInFrom(table)) return Scope.VISIBLE;
-        if (alias.startsWith(UNNAMED) ? subqueries.containsAll(laterals) : !laterals.contains(alias)) return Scope.NOT_LATERAL;
-        return laterals.contains(alias) && laterals.count(alias) == subqueries.count(alias) ? Scope.VISIBLE : Scope.PERHAPS_LATERAL;
+        if (alias.startsWith(UNNAMED) ? subqueries.containsAll(laterals) : !laterals.contains(alias))
+            return Scope.NOT_LATERAL;
+        return laterals.contains(alias) && laterals.count(alias) == subqueries.count(alias)
+                ? Scope.VISIBLE
+                : Scope.PERHAPS_LATERAL;
     }
 
     /** @param scopes nearest first */
@@ -109,7 +116,9 @@ final class OuterColumns {
             List<List<Column>> scope = scopes.subList(level, level + 1);
             Scope kind = kinds.getOrDefault(scope.get(0), Scope.VISIBLE);
             Column column = ColumnNames.find(reference, scope).orElse(null);
-            if (column == null) isHidden |= kind != Scope.RESULT && !WholeRows.fields(reference, scope).isEmpty();
+            if (column == null)
+                isHidden |= kind != Scope.RESULT
+                        && !WholeRows.fields(reference, scope).isEmpty();
             else if (kind == Scope.RESULT) {
                 if (level == 0 || (level == 1 && seesResults(reference))) return;
                 isHidden |= column.table().isEmpty();
@@ -119,7 +128,9 @@ final class OuterColumns {
             } else {
                 // The parameter of a lambda has no table.
                 if (!isHidden || column.table().isEmpty()) return;
-                if (isInDoubt || kind == Scope.PERHAPS_LATERAL || !isUnique(column, scopes.subList(0, level), scope.get(0))) throw refusal(column);
+                if (isInDoubt
+                        || kind == Scope.PERHAPS_LATERAL
+                        || !isUnique(column, scopes.subList(0, level), scope.get(0))) throw refusal(column);
                 reference.withArrayProperty("column_names").insert(0, column.table());
                 return;
             }
@@ -128,17 +139,27 @@ final class OuterColumns {
 
     /** DuckDB's parser copies the ORDER BY of {@code ARRAY(SELECT ...)} into the select list. */
     private boolean seesResults(JsonNode reference) {
-        return resultReaders.contains(reference) || reference.path("alias").asText().startsWith("__array_internal");
+        return resultReaders.contains(reference)
+                || reference.path("alias").asText().startsWith("__array_internal");
     }
 
     /** Whether the table's name leads to the column. It does not if a nearer table has that name, or if USING has merged the column. */
     private boolean isUnique(Column column, List<List<Column>> nearer, List<Column> scope) {
-        return scope.stream().filter(other -> other.column().equalsIgnoreCase(column.column())).count() == 1
-                && nearer.stream().filter(each -> kinds.get(each) != Scope.RESULT).flatMap(List::stream).noneMatch(other -> other.table().equalsIgnoreCase(column.table()));
+        return scope.stream()
+                                .filter(other -> other.column().equalsIgnoreCase(column.column()))
+                                .count()
+                        == 1
+                && nearer.stream()
+                        .filter(each -> kinds.get(each) != Scope.RESULT)
+                        .flatMap(List::stream)
+                        .noneMatch(other -> other.table().equalsIgnoreCase(column.table()));
     }
 
     private static SqlFailure refusal(Column column) {
-        return new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "\"" + column.name() + "\" names a column outside its subquery, and also a nearer table or column")
+        return new SqlFailure(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "\"" + column.name()
+                                + "\" names a column outside its subquery, and also a nearer table or column")
                 .withHint("Give each table an alias of its own, and write alias.column.");
     }
 }

@@ -214,7 +214,9 @@ public final class Planner {
                         isLegacy,
                         needsWideJsonEach,
                         isLive,
-                        isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames), lateralAliases, catalogColumns),
+                        isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames),
+                        lateralAliases,
+                        catalogColumns),
                 differences::add);
         NestedMacros.limit(query);
         mayMisreadLiterals = !isLegacy && Trees.any(query, QuotedLiterals::needsCheck);

@@ -45,14 +45,19 @@ final class SetLiterals {
             List<ObjectNode> others = new ArrayList<>();
             boolean hasJsonb = false;
             for (int branch = 0; branch < branches.size(); branch++) {
-                Column column = columns.get(branch).size() == width ? columns.get(branch).get(i) : Column.unknown("", "");
+                Column column = columns.get(branch).size() == width
+                        ? columns.get(branch).get(i)
+                        : Column.unknown("", "");
                 hasJsonb |= column.jsonb().kind() == JsonbValues.Kind.ARRAY;
                 int before = literals.size();
                 for (JsonNode item : branches.get(branch).path("select_list"))
-                    if (Trees.isString(item) && column.jsonb().sources().stream().anyMatch(source -> source == item)) literals.add((ObjectNode) item);
+                    if (Trees.isString(item)
+                            && column.jsonb().sources().stream().anyMatch(source -> source == item))
+                        literals.add((ObjectNode) item);
                 if (literals.size() == before && !column.representation().isText()) others.add(branches.get(branch));
             }
-            if (!literals.isEmpty() && !others.isEmpty()) pending.add(new Untyped(literals, others.get(0), i + 1, hasJsonb));
+            if (!literals.isEmpty() && !others.isEmpty())
+                pending.add(new Untyped(literals, others.get(0), i + 1, hasJsonb));
         }
     }
 
@@ -60,8 +65,11 @@ final class SetLiterals {
     static void castFirst(List<JsonNode> column) {
         if (!Trees.isString(column.get(0))) return;
         for (JsonNode other : column)
-            if (other.at("/cast_type/type_info/expr/type_name").asText(other.at("/cast_type/id").asText()).matches("(?i)boolean|date|interval|uuid|time.*")) {
-                Trees.replace((ObjectNode) column.get(0), other.<ObjectNode>deepCopy().set("child", column.get(0)));
+            if (other.at("/cast_type/type_info/expr/type_name")
+                    .asText(other.at("/cast_type/id").asText())
+                    .matches("(?i)boolean|date|interval|uuid|time.*")) {
+                Trees.replace(
+                        (ObjectNode) column.get(0), other.<ObjectNode>deepCopy().set("child", column.get(0)));
                 return;
             }
     }
@@ -71,7 +79,8 @@ final class SetLiterals {
         for (Untyped column : pending) {
             column.literals().removeIf(literal -> !Trees.isString(literal));
             if (column.literals().isEmpty()) continue;
-            typeOf(query, column).ifPresent(type -> column.literals().forEach(literal -> cast(literal, column.hasJsonb() ? "JSONB[]" : type, parser)));
+            typeOf(query, column).ifPresent(type -> column.literals()
+                    .forEach(literal -> cast(literal, column.hasJsonb() ? "JSONB[]" : type, parser)));
         }
     }
 
@@ -82,7 +91,8 @@ final class SetLiterals {
     private Optional<String> typeOf(ObjectNode query, Untyped column) {
         ObjectNode branch = column.otherBranch();
         ObjectNode probe = duck.parse("SELECT pi(#" + column.position() + ") FROM (SELECT 1)");
-        ObjectNode original = probe.withObject("/from_table/subquery/node").removeAll().setAll(branch);
+        ObjectNode original =
+                probe.withObject("/from_table/subquery/node").removeAll().setAll(branch);
         branch.removeAll().setAll(probe);
         try {
             duck.describe(duck.print(query));
@@ -97,7 +107,8 @@ final class SetLiterals {
 
     private void cast(ObjectNode literal, String duckType, Function<String, ObjectNode> parser) {
         ResultType type = ResultType.of(duckType);
-        String name = duckType.matches("JSONB?\\[]") ? duckType : duckType.startsWith("TIME WITH") ? "timetz" : type.name();
+        String name =
+                duckType.matches("JSONB?\\[]") ? duckType : duckType.startsWith("TIME WITH") ? "timetz" : type.name();
         if (name.equals(SqlType.TEXT.typeName())) return;
         String text = literal.at("/value/value").asText();
         boolean isNumber = type.element().isNumber() && !type.isArray();
@@ -111,9 +122,15 @@ final class SetLiterals {
             Trees.replace(literal, select.withObject("/select_list/0"));
         } catch (DuckSession.Failed | SqlFailure unreadable) {
             // A label such as 'total' among dates, which PostgreSQL refuses, makes the column a text.
-            if ((isNumber ? MAY_BE_NUMBER : MAY_BE_OTHER_VALUE).matcher(text.strip()).matches())
-                throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "a quoted value in UNION, INTERSECT or EXCEPT cannot be read as the type of the other side, " + duckType)
-                        .withHint("Write the value as in '2026-01-31', true or ARRAY[1, 2], or cast the other side to text.");
+            if ((isNumber ? MAY_BE_NUMBER : MAY_BE_OTHER_VALUE)
+                    .matcher(text.strip())
+                    .matches())
+                throw new SqlFailure(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "a quoted value in UNION, INTERSECT or EXCEPT cannot be read as the type of the other side, "
+                                        + duckType)
+                        .withHint(
+                                "Write the value as in '2026-01-31', true or ARRAY[1, 2], or cast the other side to text.");
         }
     }
 }

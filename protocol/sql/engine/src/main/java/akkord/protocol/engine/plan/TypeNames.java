@@ -28,8 +28,8 @@ final class TypeNames {
             "(COMPARE|CONJUNCTION)_.*|OPERATOR_(NOT|IS_.*)|!?~~\\*?|bool_(and|or)|count(_star)?|row_number|(dense_)?rank|pg_int4|random"
                     + "|lower|upper|concat(_ws)?|[lrb]?trim|replace|md5|string_agg|pg_text|row|pg_to_json|pg_jsonb(_array|_concatenate)?"
                     + "|pg_json_(member.*|build_.*|unquoted|.*pairs|array_elements.*)|postgres_.*_length_\\d|starts_with|regexp_matches|now|age|timezone|to_timestamp|make_(date|time.*)|gen_random_uuid");
-    private static final Pattern TYPED_BY_OPERANDS =
-            Pattern.compile("[-+*/%]|//|\\|\\||abs|ARRAY_(CONSTRUCTOR|EXTRACT)|list_value|array_agg|unnest|pg_subscript");
+    private static final Pattern TYPED_BY_OPERANDS = Pattern.compile(
+            "[-+*/%]|//|\\|\\||abs|ARRAY_(CONSTRUCTOR|EXTRACT)|list_value|array_agg|unnest|pg_subscript");
     private static final Pattern NESTS_ONLY_IN_DUCKDB = Pattern.compile(
             "list(_.*)?|struct_.*|map_.*|array_(value|zip|transform|apply|filter)|from_json.*|json_(extract|transform.*|keys)|regexp_extract.*");
 
@@ -50,11 +50,23 @@ final class TypeNames {
         boolean hasHiddenType = false;
         for (Tokens in = new Tokens(statement); !in.atEnd(); in.next()) {
             asksForType |= in.peek(0).is("pg_typeof") && in.peek(1).is("(");
-            boolean isCast = in.peek(-1).is("::") || (in.peek(-1).is("as") && in.peek(1).is(")"));
+            boolean isCast =
+                    in.peek(-1).is("::") || (in.peek(-1).is("as") && in.peek(1).is(")"));
             String operand = in.peek(-2).text();
-            hasHiddenType |= in.peek(0).isAny("varchar", "char", "character", "bpchar", "regclass", "current_user", "session_user", "current_role")
+            hasHiddenType |= in.peek(0)
+                            .isAny(
+                                    "varchar",
+                                    "char",
+                                    "character",
+                                    "bpchar",
+                                    "regclass",
+                                    "current_user",
+                                    "session_user",
+                                    "current_role")
                     || (isCast && in.peek(0).isAny("name", "oid", "unknown"))
-                    || (in.peek(0).is("regtype") && Stream.of(SqlType.values()).noneMatch(type -> type.longName().equals(operand)));
+                    || (in.peek(0).is("regtype")
+                            && Stream.of(SqlType.values())
+                                    .noneMatch(type -> type.longName().equals(operand)));
         }
         if (asksForType && hasHiddenType) throw refusal();
     }
@@ -80,20 +92,26 @@ final class TypeNames {
     private boolean hasSameType(List<JsonNode> values, Set<JsonNode> seen) {
         List<JsonNode> sources = origins.of(values);
         // The two widen these types differently.
-        if (sources.size() > 1 && sources.stream().anyMatch(source -> source.at("/cast_type/id").asText().matches("SMALLINT|FLOAT"))) return false;
+        if (sources.size() > 1
+                && sources.stream()
+                        .anyMatch(source -> source.at("/cast_type/id").asText().matches("SMALLINT|FLOAT")))
+            return false;
         return sources.stream().allMatch(source -> !seen.add(source) || hasSameType(source, seen));
     }
 
     private boolean hasSameType(JsonNode source, Set<JsonNode> seen) {
         String operation = Trees.operation(source);
-        if (Trees.is(source, "CONSTANT")) return !source.at("/value/type/id").asText().equals("DOUBLE");
+        if (Trees.is(source, "CONSTANT"))
+            return !source.at("/value/type/id").asText().equals("DOUBLE");
         List<JsonNode> calls = columns.get(source);
         if (calls != null) return hasSameType(calls, seen);
         if (operation.equals("date_trunc")) return isTime(source.at("/children/1"));
         if (Trees.is(source, "COLUMN_REF")) return isTime(source) || arithmetic.of(source) != Representation.OTHER;
         if (arithmetic.of(source) == Representation.QUOTIENT) return false;
         // The difference of two dates is a bigint in DuckDB.
-        if (operation.equals("-") && arithmetic.of(source.at("/children/1")) == Representation.OTHER && source.path("children").size() == 2)
+        if (operation.equals("-")
+                && arithmetic.of(source.at("/children/1")) == Representation.OTHER
+                && source.path("children").size() == 2)
             return Trees.operands(source).stream().anyMatch(TypeNames::isTime);
         return Trees.is(source, "CAST")
                 || Trees.is(source, "PARAMETER")
@@ -103,7 +121,8 @@ final class TypeNames {
     }
 
     private static boolean isTime(JsonNode value) {
-        String type = value.at("/cast_type/type_info/expr/type_name").asText(value.at("/cast_type/id").asText());
+        String type = value.at("/cast_type/type_info/expr/type_name")
+                .asText(value.at("/cast_type/id").asText());
         return type.matches("(?i)interval|time.*") || Trees.columnName(value).equals("_timestamp");
     }
 
@@ -111,9 +130,11 @@ final class TypeNames {
     List<DuckSession.Column> ofResult(List<DuckSession.Column> described, List<Column> result) {
         List<DuckSession.Column> typed = new ArrayList<>();
         for (DuckSession.Column column : described) {
-            JsonbValues.Value value = result.size() == described.size() ? result.get(typed.size()).jsonb() : JsonbValues.Value.OTHER;
+            JsonbValues.Value value =
+                    result.size() == described.size() ? result.get(typed.size()).jsonb() : JsonbValues.Value.OTHER;
             String type = PostgresTypes.inPlaceOfJson(column.type(), value.kind() != Kind.OTHER);
-            boolean staysJson = type.isEmpty() || (value.kind() == Kind.OTHER && isExtension(value.sources(), Sets.newIdentityHashSet()));
+            boolean staysJson = type.isEmpty()
+                    || (value.kind() == Kind.OTHER && isExtension(value.sources(), Sets.newIdentityHashSet()));
             typed.add(staysJson ? column : new DuckSession.Column(column.name(), column.type(), type));
         }
         return typed;
@@ -126,8 +147,10 @@ final class TypeNames {
             List<JsonNode> operands = Trees.operands(source);
             // ARRAY(SELECT ...) is parsed into an expression with an empty list.
             if (NESTS_ONLY_IN_DUCKDB.matcher(operation).matches() && !operands.isEmpty()) return true;
-            if (Trees.any(source.path("cast_type"), type -> type.path("id").asText().equals("STRUCT"))) return true;
-            if (operation.equals("ARRAY_CONSTRUCTOR")) operands.removeIf(inner -> Trees.functionName(inner).equals("list_value"));
+            if (Trees.any(
+                    source.path("cast_type"), type -> type.path("id").asText().equals("STRUCT"))) return true;
+            if (operation.equals("ARRAY_CONSTRUCTOR"))
+                operands.removeIf(inner -> Trees.functionName(inner).equals("list_value"));
             // The dialect's own macros take lists.
             if (!operation.startsWith("pg_") && seen.add(source) && isExtension(operands, seen)) return true;
         }
@@ -135,7 +158,8 @@ final class TypeNames {
     }
 
     private static SqlFailure refusal() {
-        return new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "pg_typeof cannot tell which type this value has in PostgreSQL")
+        return new SqlFailure(
+                        SqlState.FEATURE_NOT_SUPPORTED, "pg_typeof cannot tell which type this value has in PostgreSQL")
                 .withHint("Write typeof(value) for the type that it has here.");
     }
 }

@@ -70,7 +70,10 @@ public record TopicTable(String topic, List<Field> fields, boolean decodesKeys, 
     public List<DuckSession.Column> columns() {
         List<DuckSession.Column> columns = new ArrayList<>();
         for (Field field : fields)
-            columns.add(new DuckSession.Column(field.column(), field.type().sql(), field.type().kind() == FieldType.Kind.JSONB ? SqlType.JSONB.typeName() : ""));
+            columns.add(new DuckSession.Column(
+                    field.column(),
+                    field.type().sql(),
+                    field.type().kind() == FieldType.Kind.JSONB ? SqlType.JSONB.typeName() : ""));
         for (RecordColumn column : RECORD)
             if (column != RecordColumn.TOMBSTONE)
                 columns.add(new DuckSession.Column(column.columnName(), column.sqlType()));

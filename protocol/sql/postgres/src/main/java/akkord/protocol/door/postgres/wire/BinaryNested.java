@@ -52,7 +52,9 @@ final class BinaryNested {
 
     private static @Nullable String unquoted(String field) {
         if (field.isEmpty()) return null;
-        return field.startsWith("\"") ? DOUBLED.matcher(field.substring(1, field.length() - 1)).replaceAll("$1") : field;
+        return field.startsWith("\"")
+                ? DOUBLED.matcher(field.substring(1, field.length() - 1)).replaceAll("$1")
+                : field;
     }
 
     private static void writeWithLength(String type, @Nullable String text, ByteBuf out) {
@@ -86,7 +88,9 @@ final class BinaryNested {
     }
 
     private static SqlFailure ragged() {
-        return new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "an array whose inner arrays differ in length has no binary format")
+        return new SqlFailure(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "an array whose inner arrays differ in length has no binary format")
                 .withHint("Write to_json(array).");
     }
 }
