@@ -245,8 +245,9 @@ public final class TokenDialect {
         int cast = literal.isPresent() ? 1 : 0;
         int type = cast + (in.peek(cast + 1).is("pg_catalog") ? 3 : 1);
         if (!in.peek(cast).is("::") || !OBJECT_TYPES.contains(in.peek(type).name())) return false;
-        if (literal.isPresent() && !in.peek(type).is("regclass")) return false;
-        literal.ifPresent(name -> out.append(oid(name)));
+        if (literal.isPresent() && !in.peek(type).isAny("regclass", "regproc")) return false;
+        // The catalogue has functions by their bare names. JDBC finds the array types by one.
+        literal.ifPresent(name -> out.append(in.peek(type).is("regproc") ? Lexer.quoteString(name.replaceFirst("^pg_catalog\\.", "")) : oid(name)));
         in.take(type + 1);
         return true;
     }
