@@ -66,6 +66,13 @@ public final class ErrorDialect {
         return failed.detail("exception_message").contains("max_temp_directory_size");
     }
 
+    /** Returns the types of a call's arguments, if the error says that the function does not take them. */
+    public static Optional<String> rejectedArguments(DuckSession.Failed failed, String function) {
+        Matcher types = Pattern.compile("No function matches.*?\\b" + function + "\"?\\((.*)\\)'")
+                .matcher(failed.detail("exception_message"));
+        return types.find() ? Optional.of(types.group(1)) : Optional.empty();
+    }
+
     public static Optional<String> missingColumn(DuckSession.Failed failed) {
         Matcher column = MISSING_COLUMN.matcher(failed.detail("exception_message"));
         boolean isMissing = failed.detail("exception_type").equalsIgnoreCase("binder")

@@ -247,7 +247,8 @@ public final class TokenDialect {
         if (!in.peek(cast).is("::") || !OBJECT_TYPES.contains(in.peek(type).name())) return false;
         if (literal.isPresent() && !in.peek(type).isAny("regclass", "regproc")) return false;
         // The catalogue has functions by their bare names. JDBC finds the array types by one.
-        literal.ifPresent(name -> out.append(in.peek(type).is("regproc") ? Lexer.quoteString(name.replaceFirst("^pg_catalog\\.", "")) : oid(name)));
+        literal.ifPresent(name -> out.append(
+                in.peek(type).is("regproc") ? Lexer.quoteString(name.replaceFirst("^pg_catalog\\.", "")) : oid(name)));
         in.take(type + 1);
         return true;
     }

@@ -516,8 +516,7 @@ final class ColumnNames {
             for (Column other : left)
                 if (other.column().equalsIgnoreCase(column.column())) {
                     // PostgreSQL gives both the same name, and DuckDB does not.
-                    if (column.column().isEmpty() && !rules.isLegacy())
-                        throw JoinStars.unnamedColumns();
+                    if (column.column().isEmpty() && !rules.isLegacy()) throw JoinStars.unnamedColumns();
                     merged.add(column);
                     clauses.match(other.jsonb().and(column.jsonb()));
                 }

@@ -65,7 +65,9 @@ final class JoinStars {
     }
 
     static SqlFailure unnamedColumns() {
-        return new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "both sides of a NATURAL JOIN have a column without a name").withHint("Name them with AS.");
+        return new SqlFailure(
+                        SqlState.FEATURE_NOT_SUPPORTED, "both sides of a NATURAL JOIN have a column without a name")
+                .withHint("Name them with AS.");
     }
 
     private static boolean joinsByName(JsonNode table) {

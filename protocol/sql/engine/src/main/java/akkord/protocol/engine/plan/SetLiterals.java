@@ -1,5 +1,6 @@
 package akkord.protocol.engine.plan;
 
+import akkord.protocol.engine.dialect.ErrorDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.ResultType;
 import akkord.protocol.engine.duckdb.Trees;
@@ -15,12 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Gives a quoted value in UNION, INTERSECT or EXCEPT the type of the other side. DuckDB would turn the whole column into text. */
 final class SetLiterals {
-    private static final Pattern PROBED_TYPE = Pattern.compile("No function matches.*?\\bpi\"?\\((.*)\\)'");
     private static final Pattern MAY_BE_NUMBER = Pattern.compile("(?i)[-+]?(nan|inf(inity)?|0[xob]\\w+|\\d[\\d_.]*)");
     private static final Pattern MAY_BE_OTHER_VALUE = Pattern.compile(
             "(?is)([-+@.\\[]|[pjt]t?-?|jan|feb|ma[ry]|apr|ju[nl]|aug|sep|oct|nov|dec|mon|tue|wed|thu|fri|sat|sun).*\\d.*|[{\\d].*|.*\\\\.*"
@@ -98,8 +97,7 @@ final class SetLiterals {
             duck.describe(duck.print(query));
             return Optional.empty();
         } catch (DuckSession.Failed failed) {
-            Matcher type = PROBED_TYPE.matcher(failed.detail("exception_message"));
-            return type.find() ? Optional.of(type.group(1)) : Optional.empty();
+            return ErrorDialect.rejectedArguments(failed, "pi");
         } finally {
             branch.removeAll().setAll(original);
         }
