@@ -65,7 +65,13 @@ class MqttOutageTest {
 
     @Test
     void aValueWaitsForAnOlderOneInAnOfflinePartitionWhileOtherTopicsGoOn(@TempDir Path folder) throws Exception {
-        try (RunningCluster cluster = RunningCluster.withPorts(List.of("--mqtt-port"), folder, 3, port, SHORT_WAIT);
+        try (RunningCluster cluster = RunningCluster.withPorts(
+                        List.of("--mqtt-port"),
+                        folder,
+                        3,
+                        port,
+                        SHORT_WAIT,
+                        "-Dakkord.mqtt.ordered-partitions-max=16");
                 MqttSocket device = connect("device");
                 Admin admin = Admin.create(kafka(cluster.node(1)))) {
             RunningNode fragile = cluster.node(3);

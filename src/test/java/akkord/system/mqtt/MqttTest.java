@@ -616,6 +616,34 @@ class MqttTest {
     }
 
     @Test
+    void valuesFromDevicesAndFromKafkaKeepTheirOrderInATopicWithManyPartitions() throws Exception {
+        Map<String, Object> kafka = Map.of("bootstrap.servers", node.kafkaServer());
+        try (Admin topics = Admin.create(kafka);
+                var backend = new KafkaProducer<>(kafka, new StringSerializer(), new StringSerializer())) {
+            long anHourAgo = System.currentTimeMillis() - 3_600_000;
+            createRoutedTopic(topics, "gates", 20);
+            connect(client("gates").persistent()).subscribe("gates/1", 1).disconnect();
+            MqttSocket live = connect(client("")).subscribe("gates/1", 1);
+            for (int value = 0; value < 30; value++) {
+                if (value % 3 < 2) {
+                    connect(client("gate" + value)).publish("gates/1", "" + value, 1, value % 2 == 0);
+                    continue;
+                }
+                var record = new ProducerRecord<>("gates", value % 20, anHourAgo + value, "gates/1", "" + value);
+                if (value % 2 == 1)
+                    for (String name : List.of("mqtt-qos", "mqtt-client-id", "mqtt-retain"))
+                        record.headers().add(name, "1".getBytes(UTF_8));
+                backend.send(record).get();
+            }
+
+            assertThat(live.payloads(30)).isEqualTo(numbers(30));
+            assertThat(connect(client("gates").persistent()).payloads(30)).isEqualTo(numbers(30));
+            assertThat(connect(client("")).subscribe("gates/1", 1).payloads(1)).containsExactly("29");
+            connect(client("")).publish("gates/1", "", 1, true);
+        }
+    }
+
+    @Test
     void aRepeatedSubscribeGetsARetainedMessageWhoseUnreadRecordWasDeleted() throws Exception {
         try (Admin topics = Admin.create(Map.of("bootstrap.servers", node.kafkaServer()))) {
             createRoutedTopic(topics, "trimmed", 1);

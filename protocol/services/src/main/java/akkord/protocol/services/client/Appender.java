@@ -52,6 +52,11 @@ public final class Appender<S> {
             return write.records();
         }
 
+        /** Estimates by how much {@link #records} enlarges a write. */
+        default long addedBytes(TopicPartition partition, S sender) {
+            return 0;
+        }
+
         /** The {@link Fence} of an admitted batch, which can only fail as a whole. */
         default Fence fence(TopicPartition partition, List<Write<S>> batch) {
             return Fence.NONE;
@@ -95,7 +100,7 @@ public final class Appender<S> {
 
     /** Queues records, which stay together in one batch. */
     public void append(TopicPartition partition, S sender, List<LogRecord> records, Callback callback) {
-        long bytes = LogRecord.storedBytes(records);
+        long bytes = LogRecord.storedBytes(records) + gate.addedBytes(partition, sender);
         lines.compute(partition, (same, busy) -> {
             WriteLine<Write<S>> line = busy == null ? new WriteLine<>(batchBytesMax) : busy;
             line.add(new Write<>(sender, records, callback), bytes);

@@ -19,6 +19,7 @@ import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
 import akkord.protocol.services.fanout.core.Inbox;
 import akkord.protocol.services.fanout.core.NameIndex;
+import akkord.protocol.services.fanout.core.Ordering;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import akkord.protocol.services.fanout.core.PartitionLanes;
 import com.google.common.collect.Lists;
@@ -57,6 +58,7 @@ public final class FanOut implements AutoCloseable {
 
     private final SharedReader reader;
     private final ReaderContext context;
+    private final Ordering ordering;
 
     /** Guarded by its own monitor. A follower's lock may be held when it is taken, but not the reverse. */
     private final Dispatcher dispatcher;
@@ -77,7 +79,8 @@ public final class FanOut implements AutoCloseable {
     private final AtomicInteger checksUntilSearch = new AtomicInteger(CHECKS_PER_SEARCH);
     private volatile TopicFollower.Listener observer = (partition, records, nextOffset) -> {};
 
-    FanOut(SharedReader reader, ReaderContext context, Dispatcher dispatcher) {
+    FanOut(SharedReader reader, ReaderContext context, Dispatcher dispatcher, Ordering ordering) {
+        this.ordering = ordering;
         this.reader = reader;
         this.context = context;
         this.dispatcher = dispatcher;
@@ -301,15 +304,28 @@ public final class FanOut implements AutoCloseable {
         T result;
         List<Runnable> ready;
         List<Scan> scans;
+        boolean isLookupDue;
         synchronized (dispatcher) {
             result = change.apply(dispatcher);
             ready = dispatcher.takeReady();
             scans = dispatcher.takeScans(context.settings().scansMax() - openScans);
             openScans += scans.size();
+            isLookupDue = dispatcher.takeLookup();
         }
+        if (isLookupDue) context.system().executionContext().execute(this::lookUpEnds);
         ready.forEach(Runnable::run);
         for (Scan scan : scans) context.system().executionContext().execute(() -> scan(scan));
         return result;
+    }
+
+    private void lookUpEnds() {
+        if (isClosed) return;
+        CompletableFuture.completedFuture(ordering)
+                .thenCompose(Ordering::findEnds)
+                .whenComplete((ends, failure) -> {
+                    if (failure == null) run(rules -> rules.lookedUp(ends));
+                    else context.retryLater(this::lookUpEnds);
+                });
     }
 
     private void scan(Scan scan) {

@@ -218,7 +218,7 @@ public final class SharedReader {
      */
     public FanOut fanOut(
             FilterSyntax syntax, BiFunction<String, LogRecord, @Nullable String> naming, Ordering ordering) {
-        return new FanOut(this, context, new Dispatcher(syntax, naming, ordering, held));
+        return new FanOut(this, context, new Dispatcher(syntax, naming, ordering, held), ordering);
     }
 
     /** Reads partitions from their beginning, for a door that keeps its state in a compacted topic. Checks no rights. */

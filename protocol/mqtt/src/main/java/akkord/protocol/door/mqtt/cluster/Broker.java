@@ -94,6 +94,7 @@ public final class Broker {
     private final RetainedLimit retainedLimit;
     private final ReadTopics readTopics;
     private final ReadIndex readIndex;
+    private final OlderValues olderValues;
     private final KnownOffsets known = new KnownOffsets();
     private final ActorRef<ShardUpkeep.Command> shardUpkeep;
     private final Executor serial;
@@ -156,7 +157,9 @@ public final class Broker {
         state = store;
         ClusterView view = new ClusterView(
                 metadata, store, services.sharedReader(), node.topics(), settings, system.executionContext());
-        readIndex = new ReadIndex(view, known, settings.orderedTopicsMax());
+        readIndex = new ReadIndex(view, known, settings.orderedPartitionsMax());
+        olderValues = new OlderValues(
+                known, settings.orderedPartitionsMax(), view::topic, store::routes, store::partitionCountsBelow);
         nodes = new LiveNodes(context.nodeId(), metadata, settings.nodeTimeout(), state.nodes());
         fanOut = services.sharedReader()
                 .fanOut(FilterSyntax.MQTT, (topic, record) -> mqttTopic(store, topic, record), newOrder(store));
@@ -199,8 +202,7 @@ public final class Broker {
                 retained,
                 new WillRights(state, services),
                 known,
-                new OlderValues(
-                        known, settings.orderedTopicsMax(), view::topic, store::routes, store::partitionCountsBelow));
+                olderValues);
 
         shares = new SharedSubscriptions(
                 new SharedSubscriptions.Context(
@@ -477,7 +479,13 @@ public final class Broker {
     }
 
     private PublisherOrder newOrder(StateStore store) {
-        return new PublisherOrder(this::isRead, metadata, store::routes, settings.overtakesOfflinePartitions());
+        return new PublisherOrder(
+                this::isRead,
+                metadata,
+                store::routes,
+                settings.overtakesOfflinePartitions(),
+                () -> settings.orderedPartitionsMax() > 0 && store.isSpread(),
+                () -> readIndex.awaitAll().thenApply(found -> olderValues.ends()));
     }
 
     private boolean isRead(TopicIdPartition partition) {

@@ -22,6 +22,7 @@ public record MqttSettings(
         int clientIdCharsMax,
         int routesMax,
         int orderedTopicsMax,
+        int orderedPartitionsMax,
         boolean overtakesOfflinePartitions,
         int rulesMax,
         int sharedSubscriptionsMax,
@@ -38,6 +39,8 @@ public record MqttSettings(
         Duration stateTimeout,
         Duration drainTimeout) {
 
+    private static final int ORDERED_TOPICS_MAX = 256;
+    private static final int ORDERED_PARTITIONS_MAX = 1024;
     private static final int TWO_BYTES_MAX = 0xFFFF;
     private static final int PACKET_BYTES_MAX = 256 << 20;
 
@@ -49,6 +52,7 @@ public record MqttSettings(
         TopicName.refusal(defaultTopic).ifPresent(why -> {
             throw new ConfigException.BadValue("akkord.mqtt.default-topic", why.message());
         });
+        int orderedTopicsMax = number(mqtt, "ordered-topics-max", 0, ORDERED_TOPICS_MAX);
         return new MqttSettings(
                 // A message is held several times on its way to the log and back.
                 session(mqtt, hasAuthorizer, stateBytesMax / 3),
@@ -58,7 +62,8 @@ public record MqttSettings(
                 number(mqtt, "replication-factor", 1, Short.MAX_VALUE),
                 mqtt.getInt("client-id-length-max"),
                 mqtt.getInt("routes-max"),
-                number(mqtt, "ordered-topics-max", 0, PublisherOrder.PREDECESSORS_MAX),
+                orderedTopicsMax,
+                orderedTopicsMax == 0 ? 0 : number(mqtt, "ordered-partitions-max", 1, ORDERED_PARTITIONS_MAX),
                 mqtt.getBoolean("overtake-offline-partitions"),
                 mqtt.getInt("rules-max"),
                 mqtt.getInt("shared-subscriptions-max"),

@@ -8,10 +8,13 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.state.Routes;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.services.fanout.core.Ordering;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -50,6 +53,43 @@ final class OlderValues {
      * @param own the earlier records of the publisher's connection
      */
     LogRecord follow(LogRecord record, String name, String publisher, TopicPartition to, List<Predecessor> own) {
+        LogRecord ordered = withPredecessors(record, name, publisher, to, own);
+        // Subscribers would take a record without the header for one that a Kafka client has written.
+        return partitionsMax > 0 && PublisherOrder.lacksHeader(ordered)
+                ? ordered.withHeader(PublisherOrder.NO_PREDECESSORS)
+                : ordered;
+    }
+
+    /** Returns the ends for the records that the node had read before the last {@link ReadIndex#awaitAll}. The result is not thread-safe. */
+    Ordering.Ends ends() {
+        Map<List<String>, List<Predecessor>> byTopics = new HashMap<>();
+        return direct -> {
+            List<String> possible = routes.get()
+                    .possibleTopicsOf(
+                            MessageRecords.topic(direct.topic(), direct.record().keyOrEmpty()));
+            // Newer messages do not name a record in any other topic, so it must not let them go first.
+            boolean isNamed = possible.contains(direct.topic()) && orderedTopic(direct.topic()) != null;
+            return isNamed ? byTopics.computeIfAbsent(possible, this::lastRecords) : List.of();
+        };
+    }
+
+    private List<Predecessor> lastRecords(List<String> names) {
+        List<Predecessor> all = new ArrayList<>();
+        for (String name : names) {
+            TopicImage topic = orderedTopic(name);
+            if (topic == null) continue;
+            for (int number = 0; number < topic.partitions().size(); number++) addLastRecord(all, topic, number);
+        }
+        return all;
+    }
+
+    private @Nullable TopicImage orderedTopic(String name) {
+        TopicImage topic = topics.apply(name);
+        return topic != null && topic.partitions().size() <= partitionsMax ? topic : null;
+    }
+
+    private LogRecord withPredecessors(
+            LogRecord record, String name, String publisher, TopicPartition to, List<Predecessor> own) {
         TopicImage target = topics.apply(to.topic());
         if (partitionsMax == 0 || target == null) return record;
         List<String> possible = routes.get().possibleTopicsOf(name);
@@ -58,7 +98,7 @@ final class OlderValues {
                 && target.partitions().size() <= partitionsMax
                 && knowsAllLeaders(target)) return known.afterAllOthers(target.id(), to.partition(), record);
 
-        List<Predecessor> all = new ArrayList<>(own);
+        List<Predecessor> all = new ArrayList<>();
         for (String each : possible) {
             TopicImage topic = topics.apply(each);
             if (topic == null) continue;
@@ -68,6 +108,7 @@ final class OlderValues {
                         if (!isTarget || number != to.partition()) addLastRecord(all, topic, number);
                     });
         }
+        for (Predecessor each : own) if (!includes(all, each)) all.add(0, each);
         return PublisherOrder.after(
                 all.subList(0, Math.min(all.size(), PublisherOrder.PREDECESSORS_MAX)), record, true);
     }
@@ -80,9 +121,15 @@ final class OlderValues {
                     partition, topic.partitions().get(number).leaderEpoch() - 1));
 
         long offset = known.last(partition);
-        if (offset < 0) return;
-        all.removeIf(each -> each.partition().equals(partition) && each.offset() <= offset);
-        all.add(new Predecessor(partition, offset));
+        if (offset >= 0) all.add(new Predecessor(partition, offset));
+    }
+
+    private static boolean includes(List<Predecessor> all, Predecessor own) {
+        for (Predecessor each : all)
+            if (each.partition().equals(own.partition())
+                    && each.lastEpoch() == own.lastEpoch()
+                    && each.offset() >= own.offset()) return true;
+        return false;
     }
 
     private boolean knowsAllLeaders(TopicImage topic) {

@@ -11,12 +11,16 @@ import akkord.protocol.queue.CopyId;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.fanout.core.Ordering;
 import akkord.protocol.services.fanout.core.SharedRecord;
+import akkord.protocol.services.space.SpaceRecords;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The order of messages across partitions. A record's last header names its predecessors as {@code TOPIC_ID:PARTITION:OFFSET}, with commas
@@ -25,25 +29,39 @@ import java.util.function.Supplier;
 final class PublisherOrder implements Ordering {
 
     /** Bounds the work for a header that another protocol has written. */
-    static final int PREDECESSORS_MAX = 256;
+    static final int PREDECESSORS_MAX = 4096;
+
+    /** The usual size of a predecessor in the header. */
+    static final int PREDECESSOR_BYTES = 12;
 
     private static final ByteString NAME = ByteString.copyFromUtf8(MessageRecords.AFTER);
+
+    static final RecordHeader NO_PREDECESSORS = new RecordHeader(NAME, ByteString.EMPTY);
 
     private final Predicate<TopicIdPartition> isRead;
     private final MetadataCache metadata;
     private final Supplier<Routes> routes;
     private final boolean allowsOvertaking;
+    private final BooleanSupplier ordersValues;
+    private final Supplier<CompletionStage<Ends>> ends;
 
     // The records of a batch mostly have the same header. The dispatcher's lock guards these fields.
     private String lastText = "";
     private List<Predecessor> lastParsed = List.of();
 
-    /** @param isRead whether this node reads the partition for its subscribers */
+    /**
+     * @param isRead whether this node reads the partition for its subscribers
+     * @param ordersValues whether new messages name all partitions that may have older values
+     */
     PublisherOrder(
             Predicate<TopicIdPartition> isRead,
             MetadataCache metadata,
             Supplier<Routes> routes,
-            boolean allowsOvertaking) {
+            boolean allowsOvertaking,
+            BooleanSupplier ordersValues,
+            Supplier<CompletionStage<Ends>> ends) {
+        this.ordersValues = ordersValues;
+        this.ends = ends;
         this.isRead = isRead;
         this.metadata = metadata;
         this.routes = routes;
@@ -72,15 +90,35 @@ final class PublisherOrder implements Ordering {
     /** A malformed header names no predecessor. */
     @Override
     public List<Predecessor> predecessors(LogRecord record) {
-        if (!MessageRecords.isPublished(record)) return List.of();
-        RecordHeader last = record.headers().get(record.headers().size() - 1);
-        if (last.name().equals(CopyId.HEADER_NAME))
-            last = record.headers().get(record.headers().size() - 2);
-        if (!last.name().equals(NAME)) return List.of();
+        RecordHeader last = headerOf(record);
+        if (last == null) return List.of();
         String text = last.valueOrEmpty().toStringUtf8();
         if (!text.equals(lastText)) lastParsed = parse(text);
         lastText = text;
         return lastParsed;
+    }
+
+    @Override
+    public boolean isDirect(LogRecord record) {
+        return lacksHeader(record) && ordersValues.getAsBoolean();
+    }
+
+    @Override
+    public CompletionStage<Ends> findEnds() {
+        return ends.get();
+    }
+
+    /** A record of the exchange has its own mark, and needs no header unless it has predecessors. */
+    static boolean lacksHeader(LogRecord record) {
+        return headerOf(record) == null && !SpaceRecords.isFromExchange(record.headers());
+    }
+
+    static @Nullable RecordHeader headerOf(LogRecord record) {
+        if (!MessageRecords.isPublished(record)) return null;
+        RecordHeader last = record.headers().get(record.headers().size() - 1);
+        if (last.name().equals(CopyId.HEADER_NAME))
+            last = record.headers().get(record.headers().size() - 2);
+        return last.name().equals(NAME) ? last : null;
     }
 
     static List<Predecessor> parse(String text) {

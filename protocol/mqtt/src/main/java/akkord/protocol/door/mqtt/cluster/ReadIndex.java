@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -78,13 +79,21 @@ final class ReadIndex {
     }
 
     /** Completes when the node knows the ends of all partitions that have a leader and may have values of these MQTT topics. */
-    @SuppressWarnings("ReferenceEquality") // each change makes new routes
     CompletableFuture<Void> await(List<String> names) {
-        if (partitionsMax == 0 || names.isEmpty()) return DONE;
+        return partitionsMax == 0 || names.isEmpty() ? DONE : awaitTopics(routes -> routes.possibleTopicsOf(names));
+    }
+
+    /** As {@link #await}, for all MQTT topics. */
+    CompletableFuture<Void> awaitAll() {
+        return awaitTopics(Routes::possibleTopics);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each change makes new routes
+    private CompletableFuture<Void> awaitTopics(Function<Routes, List<String>> choice) {
         Routes routes = source.routes();
-        List<String> topics = routes.possibleTopicsOf(names);
+        List<String> topics = choice.apply(routes);
         return (source.isMetadataConfirmed() && readLocalEnds(topics).isEmpty() ? DONE : join(topics))
-                .thenCompose(read -> source.routes() == routes ? DONE : await(names));
+                .thenCompose(read -> source.routes() == routes ? DONE : awaitTopics(choice));
     }
 
     private CompletableFuture<Void> join(List<String> topics) {

@@ -11,6 +11,7 @@ import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.grpc.v1.FencingToken;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.EventLoops;
 import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.Appender.Write;
@@ -177,6 +178,19 @@ final class Writers implements Appender.Gate<Writers.Sender> {
     public List<LogRecord> records(Write<Sender> write) {
         Sender sender = write.sender();
         return sender.name == null ? write.records() : Lists.transform(write.records(), sender.order::apply);
+    }
+
+    @Override
+    public long addedBytes(TopicPartition partition, Sender sender) {
+        if (sender.name == null) return 0;
+        boolean isRouted = !partition.topic().equals(settings.defaultTopic());
+        return headerBytes(partition.topic()) + (isRouted ? headerBytes(settings.defaultTopic()) : 0);
+    }
+
+    private int headerBytes(String name) {
+        TopicImage topic = metadata.image().topics().get(name);
+        int count = topic == null ? 0 : topic.partitions().size();
+        return count > settings.orderedPartitionsMax() ? 0 : count * PublisherOrder.PREDECESSOR_BYTES;
     }
 
     private static RefusedException unavailable(Outcome.Unknown outcome) {

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Maps MQTT topics to the topics that store their messages. Immutable. */
 public final class Routes {
@@ -71,6 +72,13 @@ public final class Routes {
         for (MqttStoredRoute route : stored)
             if (!topics.contains(route.getTopic()) && coversAny(route, mqttTopics)) topics.add(route.getTopic());
         return topics;
+    }
+
+    /** The topics that may hold messages of any MQTT topic. */
+    public List<String> possibleTopics() {
+        return Stream.concat(Stream.of(defaultTopic), stored.stream().map(MqttStoredRoute::getTopic))
+                .distinct()
+                .toList();
     }
 
     private static boolean coversAny(MqttStoredRoute route, List<String> mqttTopics) {

@@ -46,8 +46,13 @@ class LeaderSpreadTest {
 
     @Test
     void subscribersOfANodeThatTheSpreadHasMissedWaitForAnUnknownPartition() {
-        PublisherOrder order =
-                new PublisherOrder(unknown -> false, new Metadata(), () -> new Routes("mqtt", List.of()), false);
+        PublisherOrder order = new PublisherOrder(
+                unknown -> false,
+                new Metadata(),
+                () -> new Routes("mqtt", List.of()),
+                false,
+                () -> true,
+                CompletableFuture::new);
         assertThat(order.willBeRead(new TopicIdPartition(ID, 7))).isFalse();
 
         isConfirmed = false;

@@ -4,9 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.codec.LogRecord;
+import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.door.mqtt.packet.Message;
+import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.state.Routes;
 import akkord.protocol.grpc.v1.MqttStoredRoute;
 import akkord.protocol.metadata.PartitionImage;
@@ -22,15 +25,18 @@ import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.fanout.core.Ordering;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
+import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -41,13 +47,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Three nodes publish values of one MQTT topic to any partition, and read the logs and the routes late. Leaders die, requests fail, nodes
- * are cut off from the metadata, and a route appears.
+ * are cut off from the metadata, and a route appears. A Kafka client writes values too, with a clock that is unrelated to the nodes'.
+ * Some histories have large topics, subscribers that read only the backlog, or memory for one record.
  * Each node's subscriber must get a value after all those that were acknowledged before it was sent.
  */
 class ValueOrderSimulationTest {
 
     private static final int SEEDS = Integer.getInteger("akkord.mqtt.seeds", 200);
     private static final int NODES = 3;
+    private static final int PARTITIONS_MAX =
+            ConfigFactory.parseResources("reference.conf").getInt("akkord.mqtt.ordered-partitions-max");
     private static final String NAME = "plant/valve";
     private static final List<String> TOPICS = List.of("mqtt", "plant", MqttTopics.STATE);
     private static final Routes NO_ROUTES = new Routes("mqtt", List.of());
@@ -66,7 +75,11 @@ class ValueOrderSimulationTest {
         TRUSTS_HIGH_WATERMARK_OF_NEW_LEADER,
         PUBLISHES_WITH_OLD_METADATA,
         PUBLISHES_WITH_OLD_ROUTES,
-        DELIVERS_WITH_OLD_ROUTES
+        DELIVERS_WITH_OLD_ROUTES,
+        DELIVERS_DIRECT_RECORDS_AT_ONCE,
+        DELIVERS_DIRECT_RECORDS_WITH_OLD_ENDS,
+        IGNORES_EMPTY_HEADER,
+        ORDERS_ONLY_SMALL_TOPICS
     }
 
     @Test
@@ -107,11 +120,11 @@ class ValueOrderSimulationTest {
         Log(String topic, int number) {
             name = new TopicPartition(topic, number);
             id = new TopicIdPartition(new TopicId(1, TOPICS.indexOf(topic)), number);
-            leader = number;
+            leader = number % NODES;
         }
 
         void append(LogRecord record) {
-            records.add(record.at(records.size(), 0).inEpoch(epoch));
+            records.add(record.at(records.size(), record.timestampMillis()).inEpoch(epoch));
             highWatermark = records.size();
         }
 
@@ -135,6 +148,8 @@ class ValueOrderSimulationTest {
     private static final class History {
         final Random random;
         final Fault fault;
+        final int partitions;
+        final boolean hasKafkaClient;
         final List<Log> logs = new ArrayList<>();
         final List<Node> nodes = new ArrayList<>();
 
@@ -149,7 +164,10 @@ class ValueOrderSimulationTest {
         History(long seed, Fault fault) {
             random = new Random(new Random(seed).nextLong());
             this.fault = fault;
-            for (String topic : TOPICS) for (int number = 0; number < NODES; number++) logs.add(new Log(topic, number));
+            partitions = random.nextInt(8) == 0 ? 20 : NODES;
+            hasKafkaClient = random.nextBoolean();
+            for (String topic : TOPICS)
+                for (int number = 0; number < partitions; number++) logs.add(new Log(topic, number));
             for (int id = 0; id < NODES; id++) nodes.add(new Node(this, id));
         }
 
@@ -157,7 +175,7 @@ class ValueOrderSimulationTest {
             int routeStep = random.nextInt(100);
             for (int step = 0; step < 150; step++) {
                 Node node = nodes.get(random.nextInt(NODES));
-                Log log = logs.get(random.nextInt(2 * NODES));
+                Log log = logs.get(random.nextInt(2 * partitions));
                 int choice = random.nextInt(100);
                 if (step == routeStep) {
                     log(ReadIndex.ROUTES).append(new LogRecord(null, null, List.of()));
@@ -166,17 +184,24 @@ class ValueOrderSimulationTest {
                 else if (choice < 13) log.changeLeader(random.nextBoolean() ? node.id : PartitionImage.NO_LEADER);
                 else if (choice < 15) node.cutOffOrReconnect();
                 else if (choice < 45) node.read(log);
+                else if (choice < 52 && hasKafkaClient) node.produce(step);
                 else runTask();
             }
             for (Log log : logs) if (log.leader == PartitionImage.NO_LEADER) log.changeLeader(0);
             for (Node node : nodes) node.oldMetadata.clear();
-            while (!tasks.isEmpty()) runTask();
+            runTasksUntil(() -> acknowledged.size() == olderCounts.size());
             for (Node node : nodes) {
                 node.readRoutes();
                 logs.forEach(node::read);
-                assertThat(node.received).hasSameSizeAs(olderCounts);
+                if (node.inbox == null) node.subscribe();
             }
-            return nodes.stream().allMatch(node -> isInOrder(node.received));
+            runTasksUntil(tasks::isEmpty);
+            return nodes.stream()
+                    .allMatch(node -> node.received.size() == olderCounts.size() && isInOrder(node.received));
+        }
+
+        private void runTasksUntil(BooleanSupplier isDone) {
+            for (int count = 0; count < 1_000_000 && !isDone.getAsBoolean(); count++) runTask();
         }
 
         private boolean isInOrder(List<Integer> received) {
@@ -189,7 +214,7 @@ class ValueOrderSimulationTest {
         }
 
         Log log(TopicPartition partition) {
-            return logs.get(NODES * TOPICS.indexOf(partition.topic()) + partition.partition());
+            return logs.get(partitions * TOPICS.indexOf(partition.topic()) + partition.partition());
         }
 
         CompletableFuture<Void> later() {
@@ -214,12 +239,14 @@ class ValueOrderSimulationTest {
         final History history;
         final int id;
         final KnownOffsets known = new KnownOffsets();
-        final ReadIndex index = new ReadIndex(this, known, NODES);
-        final OlderValues order = new OlderValues(known, NODES, this::topic, this::routes, count -> IntStream.empty());
+        final ReadIndex index;
+        final OlderValues order;
         final ReadTopics topics = new ReadTopics(this::syncRoutes);
-        final Dispatcher dispatcher =
-                new Dispatcher(FilterSyntax.MQTT, (topic, record) -> NAME, this, new HeldBytes(1 << 20, 1 << 20));
-        final Inbox inbox = dispatcher.resume(Map.of(), List.of(NAME), () -> {});
+        final Dispatcher dispatcher;
+
+        @Nullable
+        Inbox inbox;
+
         final Map<Log, Integer> heads = new HashMap<>();
         final List<Integer> received = new ArrayList<>();
         CompletableFuture<Void> lastRound = completedFuture(null);
@@ -232,18 +259,54 @@ class ValueOrderSimulationTest {
             this.history = history;
             this.id = id;
             topics.set(Set.of("mqtt"));
+            int partitionsMax = history.fault == Fault.ORDERS_ONLY_SMALL_TOPICS ? 16 : PARTITIONS_MAX;
+            index = new ReadIndex(this, known, partitionsMax);
+            order = new OlderValues(known, partitionsMax, this::topic, this::routes, count -> IntStream.empty());
+            int bytesMax = history.random.nextInt(8) == 0 ? 1 : 1 << 20;
+            dispatcher =
+                    new Dispatcher(FilterSyntax.MQTT, (topic, record) -> NAME, this, new HeldBytes(bytesMax, bytesMax));
+            if (history.random.nextInt(4) > 0) subscribe();
+        }
+
+        void subscribe() {
+            inbox = dispatcher.resume(Map.of(), List.of(NAME), this::poll);
+            dispatch();
+        }
+
+        /** Writes as a Kafka client, which may copy the headers of a retained message. */
+        void produce(long nowMillis) {
+            int value = nextValue();
+            LogRecord copy = record(value);
+            List<RecordHeader> headers = history.random.nextBoolean() ? copy.headers() : List.of();
+            history.append(
+                    history.log(anyPartition()), new LogRecord(0, nowMillis, copy.key(), copy.value(), headers), value);
+        }
+
+        private int nextValue() {
+            history.olderCounts.add(history.acknowledged.size());
+            return history.olderCounts.size() - 1;
+        }
+
+        private TopicPartition anyPartition() {
+            return new TopicPartition(routes().topicOf(NAME), history.random.nextInt(history.partitions));
+        }
+
+        private static LogRecord record(int value) {
+            ByteString payload = ByteString.copyFromUtf8(Integer.toString(value));
+            return MessageRecords.record(new Message(NAME, payload, 1, true, Message.Properties.NONE, "device"));
         }
 
         void publish() {
-            int value = history.olderCounts.size();
-            history.olderCounts.add(history.acknowledged.size());
-            TopicPartition to = new TopicPartition(routes().topicOf(NAME), history.random.nextInt(NODES));
-            LogRecord record = new LogRecord(null, ByteString.copyFromUtf8(Integer.toString(value)), List.of());
+            int value = nextValue();
+            TopicPartition to = anyPartition();
+            LogRecord record = record(value);
             if (history.fault != Fault.SKIPS_READ_INDEX
                     && (history.fault != Fault.JOINS_ROUND_UNDER_WAY || lastRound.isDone()))
                 lastRound = index.await(List.of(NAME));
-            lastRound.thenRun(
-                    () -> history.append(history.log(to), order.follow(record, NAME, "device", to, List.of()), value));
+            lastRound.thenRun(() -> history.append(
+                    history.log(to),
+                    order.follow(record, NAME, "device", to, List.of()).at(0, history.random.nextInt(150)),
+                    value));
         }
 
         void read(Log log) {
@@ -256,7 +319,31 @@ class ValueOrderSimulationTest {
             dispatcher.addPartition(log.name.topic(), log.id, EpochOffset.ZERO, head, log.epochs());
             dispatcher.changeLeader(log.id, head, log.epochs());
             dispatcher.append(log.id, log.records.subList(head, end), end);
-            for (Match match = dispatcher.poll(inbox); match != null; match = dispatcher.poll(inbox))
+            dispatch();
+        }
+
+        private void dispatch() {
+            dispatcher.takeReady().forEach(Runnable::run);
+            if (dispatcher.takeLookup())
+                findEnds()
+                        .thenAccept(ends -> history.tasks.add(() -> {
+                            dispatcher.lookedUp(ends);
+                            dispatch();
+                        }));
+            for (Dispatcher.Scan scan : dispatcher.takeScans(Integer.MAX_VALUE))
+                history.tasks.add(() -> {
+                    List<LogRecord> log = history.log(new TopicPartition(
+                                    scan.topic(), scan.partition().partition()))
+                            .records;
+                    int next = Math.min(log.size(), (int) scan.from() + 2);
+                    dispatcher.scanned(scan, log.subList((int) scan.from(), next), next);
+                    dispatch();
+                });
+        }
+
+        private void poll() {
+            Inbox own = Objects.requireNonNull(inbox);
+            for (Match match = dispatcher.poll(own); match != null; match = dispatcher.poll(own))
                 received.add(
                         Integer.valueOf(match.record().record().valueOrEmpty().toStringUtf8()));
         }
@@ -340,10 +427,23 @@ class ValueOrderSimulationTest {
 
         @Override
         public List<Predecessor> predecessors(LogRecord record) {
-            return record.headers().isEmpty()
+            RecordHeader header = PublisherOrder.headerOf(record);
+            return header == null
                     ? List.of()
-                    : PublisherOrder.parse(
-                            record.headers().get(0).valueOrEmpty().toStringUtf8());
+                    : PublisherOrder.parse(header.valueOrEmpty().toStringUtf8());
+        }
+
+        @Override
+        public boolean isDirect(LogRecord record) {
+            if (history.fault == Fault.IGNORES_EMPTY_HEADER)
+                return predecessors(record).isEmpty();
+            return history.fault != Fault.DELIVERS_DIRECT_RECORDS_AT_ONCE && PublisherOrder.lacksHeader(record);
+        }
+
+        @Override
+        public CompletionStage<Ends> findEnds() {
+            if (history.fault == Fault.DELIVERS_DIRECT_RECORDS_WITH_OLD_ENDS) return completedFuture(order.ends());
+            return index.awaitAll().thenApply(found -> order.ends());
         }
 
         @Override

@@ -9,6 +9,7 @@ import akkord.protocol.services.client.TopicCalls.Bounds;
 import akkord.protocol.services.fanout.core.Inbox.Registration;
 import akkord.protocol.services.fanout.core.Ordering.Predecessor;
 import com.google.common.collect.Maps;
+import com.google.common.math.IntMath;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A head belongs to the log of one leader. Every position that enters or leaves names its leader epoch, and is translated into that log
  * before it is used, so no inbox skips the records that replace a lost tail.
  *
- * <p>After each call the shell takes {@link #takeReady} and {@link #takeScans}. Not thread-safe.
+ * <p>After each call the shell takes {@link #takeReady}, {@link #takeScans} and {@link #takeLookup}. Not thread-safe.
  */
 public final class Dispatcher {
 
@@ -46,6 +47,9 @@ public final class Dispatcher {
     private static final int TRANSACTION_CHECKS_MAX = 3;
 
     private static final int MATCH_BYTES = 32;
+
+    /** Each polled record raises a lowered {@link Inbox#bytesMax} by this much. */
+    private static final int LIMIT_STEP_BYTES = 16;
 
     private static final class Partition {
         final String topic;
@@ -94,6 +98,7 @@ public final class Dispatcher {
     private final HeldBytes held;
     private final Ordering ordering;
     private final Merger merger;
+    private final EndLookups lookups = new EndLookups();
     private final FilterTrie<Registration> filters;
     private final Map<TopicIdPartition, Partition> partitions = new HashMap<>();
     private final Set<Inbox> inboxes = new HashSet<>();
@@ -234,6 +239,7 @@ public final class Dispatcher {
     }
 
     private void forgetRecords(Partition partition) {
+        lookups.forgetHeads();
         if (index != null) index.remove(partition.id);
         List.copyOf(holding).forEach(this::moveBack);
     }
@@ -329,15 +335,21 @@ public final class Dispatcher {
             release(match);
             holding.remove(inbox);
             if (!inbox.isEmpty()) holding.add(inbox);
+            if (inbox.bytesMax < Integer.MAX_VALUE) raiseLimit(inbox);
         }
         inbox.isIdle = match == null;
         if (match == null && inbox.offsets != null)
-            for (Map.Entry<TopicIdPartition, Long> own :
-                    Map.copyOf(inbox.offsets).entrySet()) {
+            for (Map.Entry<TopicIdPartition, Long> own : new HashMap<>(inbox.offsets).entrySet()) {
                 Partition partition = partitions.get(own.getKey());
                 if (partition != null) place(inbox, partition, own.getValue());
             }
         return match;
+    }
+
+    private static void raiseLimit(Inbox inbox) {
+        boolean hasCaughtUp = inbox.isEmpty() && inbox.offsets == null;
+        inbox.bytesMax = hasCaughtUp ? Integer.MAX_VALUE : IntMath.saturatedAdd(inbox.bytesMax, LIMIT_STEP_BYTES);
+        if (hasCaughtUp) inbox.dropped = Map.of();
     }
 
     /** As {@link #poll}, but the inbox becomes idle with its last record, so that its next poll needs no lock ({@link Inbox#isDrained}). */
@@ -505,6 +517,18 @@ public final class Dispatcher {
         return scans;
     }
 
+    /** Whether the shell must call {@link Ordering#findEnds} now. It retries until it can call {@link #lookedUp}. */
+    public boolean takeLookup() {
+        if (!lookups.isDue()) return false;
+        lookups.begin(sharedHeads());
+        return true;
+    }
+
+    public void lookedUp(Ordering.Ends ends) {
+        lookups.complete(ends);
+        hasMoved = true;
+    }
+
     /** The callbacks of the inboxes that had no record and now have one. */
     public List<Runnable> takeReady() {
         if (hasMoved) merger.findDue(this::wake);
@@ -661,9 +685,18 @@ public final class Dispatcher {
 
     private void makeRoom() {
         while (held.isExceeded() && !holding.isEmpty()) {
-            moveBack(holding.iterator().next());
+            Inbox inbox = holding.iterator().next();
+            if (inbox.backlogs != null) {
+                merger.noteDropped(inbox);
+                inbox.bytesMax = bytesMax(inbox) / 2;
+            }
+            moveBack(inbox);
             fallbacks++;
         }
+    }
+
+    private int bytesMax(Inbox inbox) {
+        return (int) Math.min(inbox.bytesMax, held.inboxBytesMax());
     }
 
     /** Empties the inbox, which then reads its records from the log again. */
@@ -693,11 +726,11 @@ public final class Dispatcher {
         }
         Backlog backlog = inbox.backlog(offer.partition);
         long bytes = inbox.bytes + (backlog == null ? 0 : backlog.bytes);
-        if (bytes > 0 && (bytes >= held.inboxBytesMax() || inbox.blocked.contains(offer.partition))) {
+        if (bytes > 0 && (bytes >= bytesMax(inbox) || inbox.blocked.contains(offer.partition))) {
             fallbacks++;
             return false;
         }
-        SharedRecord shared = offer.share(ordering, isSplit(offer.topic));
+        SharedRecord shared = offer.share(ordering, lookups, isSplit(offer.topic));
         if (inbox.isEmpty()) holding.add(inbox);
         inbox.addMatch(new Match(shared, registration.filters()));
         if (shared.holders == 0) offer.isInOrder = splitTopics.isEmpty() && merger.followsPredecessors(shared);

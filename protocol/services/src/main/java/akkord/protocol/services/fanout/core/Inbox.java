@@ -48,6 +48,12 @@ public final class Inbox {
     /** The partitions whose next match waits for a partition that stays unreadable. Their further records are left in the log. */
     Set<TopicIdPartition> blocked = Set.of();
 
+    /** Stands in for the backlogs that were dropped for lack of memory. */
+    Map<TopicIdPartition, Merger.Dropped> dropped = Map.of();
+
+    /** Lowers the limit for each partition's matches after backlogs were dropped, so that those of all partitions fit together. */
+    int bytesMax = Integer.MAX_VALUE;
+
     /** The last poll found nothing, so the next match calls {@link #onReady}. */
     boolean isIdle = true;
 

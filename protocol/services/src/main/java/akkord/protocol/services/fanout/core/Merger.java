@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A predecessor is committed before its successor is written, so some record is always due. If the predecessor stays unreadable, as in
  * a partition without a leader, {@link Ordering#mayOvertake} decides whether the wait ends (decision 113). A predecessor may also be lost,
  * or false. Only its partition's leader can tell that: see {@link #endFound}.
+ *
+ * <p>A direct record names no predecessors, so it goes as late as it can (decision 117). It waits for each other partition up to an end
+ * that was found after its commit, unless that partition's next match is known to be newer: see {@link #committedAfter}.
  */
 final class Merger {
 
@@ -34,6 +37,9 @@ final class Merger {
      * @param end of the log, if its leader has said that it lacks the offset; otherwise {@link Long#MAX_VALUE}
      */
     private record Overdue(long offset, long end) {}
+
+    /** The first match of a dropped backlog, with its {@link #committedAfter}. */
+    record Dropped(long offset, long afterMillis) {}
 
     private final Ordering ordering;
     private final Function<TopicIdPartition, @Nullable Long> heads;
@@ -73,7 +79,8 @@ final class Merger {
         if (inbox.backlogs == null
                 && (first == null
                         || !inbox.needsMerge
-                        || first.record().predecessors.isEmpty())) return inbox.takeMatch();
+                        || (first.record().predecessors.isEmpty()
+                                && !first.record().isDirect()))) return inbox.takeMatch();
         Map<TopicIdPartition, Backlog> backlogs = sort(inbox);
         TopicIdPartition due = duePartition(inbox);
         if (due == null) return null;
@@ -88,7 +95,17 @@ final class Merger {
     /** Whether the node has read all predecessors, so that an inbox at the heads has got them before this record. */
     boolean followsPredecessors(SharedRecord record) {
         for (Predecessor each : record.predecessors) if (!isRead(each.partition(), each.offset())) return false;
-        return true;
+        return !record.isDirect();
+    }
+
+    /** Call before the backlogs are dropped. A direct record then becomes due even if the partitions' first matches never fit in memory together. */
+    void noteDropped(Inbox inbox) {
+        sort(inbox).forEach((lane, backlog) -> {
+            long millis = committedAfter(inbox, lane);
+            if (millis > Long.MIN_VALUE)
+                inbox.dropped = SmallMaps.with(
+                        inbox.dropped, lane, new Dropped(backlog.first().offset(), millis));
+        });
     }
 
     /** Removes all matches, those of each partition in their order. */
@@ -151,7 +168,7 @@ final class Merger {
 
     private @Nullable TopicIdPartition duePartition(Inbox inbox) {
         for (Map.Entry<TopicIdPartition, Backlog> each : backlogs(inbox).entrySet())
-            if (missing(inbox, each.getValue()) == null) return each.getKey();
+            if (!each.getValue().first().awaitsEnds() && missing(inbox, each.getValue()) == null) return each.getKey();
         return oldestInCycle(inbox);
     }
 
@@ -164,6 +181,7 @@ final class Merger {
         List<Backlog> path = new ArrayList<>();
         Backlog next = backlogs(inbox).values().iterator().next();
         while (next != null && !path.contains(next)) {
+            if (next.first().awaitsEnds()) return null;
             path.add(next);
             Predecessor missing = missing(inbox, next);
             // Another thread may have changed the ordering's answer since the caller asked.
@@ -181,16 +199,58 @@ final class Merger {
     /** Returns the lane and offset for which the backlog's first record waits. */
     private @Nullable Predecessor missing(Inbox inbox, Backlog backlog) {
         SharedRecord first = backlog.first();
-        for (Predecessor each : first.predecessors) {
-            if (each.partition().equals(first.partition())) continue;
+        Predecessor named = missingPredecessor(inbox, first);
+        if (named != null || !first.isDirect()) return named;
+        TopicIdPartition own = PartitionLanes.partition(first.partition());
+        return firstMissing(
+                inbox,
+                first,
+                first.ends(),
+                lane -> !PartitionLanes.partition(lane).equals(own) && committedAfter(inbox, lane) < millis(first));
+    }
+
+    private @Nullable Predecessor missingPredecessor(Inbox inbox, SharedRecord record) {
+        return record.predecessors.isEmpty() ? null : firstMissing(inbox, record, record.predecessors, lane -> true);
+    }
+
+    private @Nullable Predecessor firstMissing(
+            Inbox inbox, SharedRecord record, List<Predecessor> awaited, Predicate<TopicIdPartition> mayBeOlder) {
+        for (Predecessor each : awaited) {
+            if (each.partition().equals(record.partition())) continue;
             Predecessor inOwnLane = locate(each, each.partition());
-            if (mustWait(inbox, first, inOwnLane)) return inOwnLane;
+            if (mustWait(inbox, record, inOwnLane) && mayBeOlder.test(each.partition())) return inOwnLane;
             TopicIdPartition other = PartitionLanes.other(each.partition());
-            if (other.equals(first.partition()) || heads.apply(other) == null) continue;
+            if (other.equals(record.partition()) || heads.apply(other) == null) continue;
             Predecessor inOtherLane = locate(each, other);
-            if (mustWait(inbox, first, inOtherLane)) return inOtherLane;
+            if (mustWait(inbox, record, inOtherLane) && mayBeOlder.test(other)) return inOtherLane;
         }
         return null;
+    }
+
+    /**
+     * Returns the timestamp of the direct record that is the lane's next match, or for which that match waits through its predecessors. The
+     * lane's matches were committed after that time. {@link Long#MIN_VALUE} if there is no such record.
+     */
+    private long committedAfter(Inbox inbox, TopicIdPartition start) {
+        TopicIdPartition lane = start;
+        // A longer path is a cycle.
+        for (int steps = 0; steps <= backlogs(inbox).size(); steps++) {
+            Backlog backlog = inbox.backlog(lane);
+            if (backlog == null) {
+                Dropped first = inbox.dropped.get(lane);
+                return first != null && Objects.equals(inbox.offset(lane), first.offset)
+                        ? first.afterMillis
+                        : Long.MIN_VALUE;
+            }
+            Predecessor missing = missingPredecessor(inbox, backlog.first());
+            if (missing == null) return backlog.first().isDirect() ? millis(backlog.first()) : Long.MIN_VALUE;
+            lane = missing.partition();
+        }
+        return Long.MIN_VALUE;
+    }
+
+    private static long millis(SharedRecord direct) {
+        return Math.max(0, direct.record().timestampMillis());
     }
 
     /** Lowers the predecessor's offset to the end of its epoch or of its log, if the node knows them. */

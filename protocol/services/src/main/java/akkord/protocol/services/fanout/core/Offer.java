@@ -31,7 +31,7 @@ final class Offer {
     }
 
     /** @param hasLanes whether the record also follows the earlier ones of its partition's other lane */
-    SharedRecord share(Ordering ordering, boolean hasLanes) {
+    SharedRecord share(Ordering ordering, EndLookups lookups, boolean hasLanes) {
         if (shared != null) return shared;
         List<Ordering.Predecessor> predecessors = ordering.predecessors(record);
         if (hasLanes) {
@@ -41,7 +41,8 @@ final class Offer {
             long last = PartitionLanes.isTransactional(partition) ? record.offset() : record.offset() - 1;
             predecessors.add(new Ordering.Predecessor(PartitionLanes.other(partition), last));
         }
-        shared = new SharedRecord(topic, partition, name, record.detached(), predecessors);
+        EndLookups.Lookup lookup = ordering.isDirect(record) ? lookups.covering(partition, record.offset()) : null;
+        shared = new SharedRecord(topic, partition, name, record.detached(), predecessors, lookup);
         return shared;
     }
 }

@@ -5,6 +5,8 @@ import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.LeaderEpochs;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** A door's order of records across partitions. Called under the dispatcher's lock, so it must not block. */
 public interface Ordering {
@@ -42,7 +44,23 @@ public interface Ordering {
         }
     }
 
+    /** The result of {@link #findEnds}. */
+    interface Ends {
+        /** The last records of the partitions that may have older values than a direct record. They may be newer than it. */
+        List<Predecessor> of(SharedRecord direct);
+    }
+
     List<Predecessor> predecessors(LogRecord record);
+
+    /** Whether the record was written directly to its topic. It names no predecessors, but the door's later records name it. */
+    default boolean isDirect(LogRecord record) {
+        return false;
+    }
+
+    /** Finds ends that include all records that were acknowledged before this call. Called without the dispatcher's lock. */
+    default CompletionStage<Ends> findEnds() {
+        return CompletableFuture.completedFuture(direct -> List.of());
+    }
 
     /** Whether records should wait for a partition that the dispatcher does not have yet. */
     boolean willBeRead(TopicIdPartition partition);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A record that all its subscribers on this node share. Its public methods may be called by any thread. */
 public final class SharedRecord {
 
-    private static final long PREDECESSOR_BYTES = 200;
+    private static final long PREDECESSOR_BYTES = 64;
 
     private final String topic;
     private final TopicIdPartition partition;
@@ -26,8 +26,19 @@ public final class SharedRecord {
 
     final List<Predecessor> predecessors;
 
+    /** Null unless the record {@link Ordering#isDirect is direct}. */
+    private final EndLookups.@Nullable Lookup lookup;
+
+    private @Nullable List<Predecessor> ends;
+
     SharedRecord(
-            String topic, TopicIdPartition partition, String name, LogRecord record, List<Predecessor> predecessors) {
+            String topic,
+            TopicIdPartition partition,
+            String name,
+            LogRecord record,
+            List<Predecessor> predecessors,
+            EndLookups.@Nullable Lookup lookup) {
+        this.lookup = lookup;
         this.topic = topic;
         this.partition = partition;
         this.name = name;
@@ -74,6 +85,21 @@ public final class SharedRecord {
         decodedBefore = known;
         decoded = fresh;
         return fresh;
+    }
+
+    boolean isDirect() {
+        return lookup != null;
+    }
+
+    boolean awaitsEnds() {
+        return lookup != null && lookup.result == null;
+    }
+
+    /** See {@link Ordering.Ends#of}. Empty until the lookup is complete. */
+    List<Predecessor> ends() {
+        if (lookup == null || lookup.result == null) return List.of();
+        if (ends == null) ends = lookup.result.of(this);
+        return ends;
     }
 
     long weight() {

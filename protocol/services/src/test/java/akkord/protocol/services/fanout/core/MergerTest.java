@@ -31,15 +31,20 @@ class MergerTest {
         final List<List<Predecessor>> predecessors = new ArrayList<>();
         final List<Integer> wanted = new ArrayList<>();
         final List<Integer> received = new ArrayList<>();
-        final HeldBytes held = new HeldBytes(12_000, 3000);
-        final Dispatcher dispatcher =
-                new Dispatcher(FilterSyntax.MQTT, (topic, record) -> record.keyText(), this, held);
+        final HeldBytes held;
+        final Dispatcher dispatcher;
         boolean isReady = true;
         List<TopicIdPartition> overtakable = List.of(id(0), id(1), id(2));
         int answersUntilUnread = Integer.MAX_VALUE;
         Inbox inbox;
 
         World() {
+            this(new HeldBytes(12_000, 3000));
+        }
+
+        World(HeldBytes held) {
+            this.held = held;
+            dispatcher = new Dispatcher(FilterSyntax.MQTT, (topic, record) -> record.keyText(), this, held);
             for (int log = 0; log < PARTITIONS; log++)
                 dispatcher.addPartition("t", id(log), EpochOffset.ZERO, 0, LeaderEpochs.FIRST);
             inbox = dispatcher.resume(Map.of(), List.of("wanted"), () -> isReady = true);
@@ -171,6 +176,19 @@ class MergerTest {
             assertThat(world.received).as("seed %d", seed).isEqualTo(world.wanted);
             assertThat(world.held.get()).as("seed %d", seed).isZero();
         }
+    }
+
+    @Test
+    void backlogsThatDoNotFitTogetherShrinkUntilTheyDo() {
+        World world = new World(new HeldBytes(5000, 1 << 20));
+        for (int number = 0; number < 600; number++) world.write(PARTITIONS - 1 - number % PARTITIONS, "wanted");
+        for (int log = 0; log < PARTITIONS; log++) world.read(log);
+
+        int scans = 0;
+        for (world.check(0); world.scan(); world.check(0)) scans++;
+
+        assertThat(world.received).isEqualTo(world.wanted);
+        assertThat(scans).isLessThan(300);
     }
 
     @Test
