@@ -7,6 +7,7 @@ import akkord.client.ProducerRecord;
 import akkord.client.RecordMetadata;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -84,6 +85,9 @@ class LikePostgresTest {
                     .allSatisfy(query -> assertThat(Rows.of(akkord, query)).isEqualTo(Rows.of(oracle, query)));
             assertThat(ExactQueries.NESTED.lines())
                     .allSatisfy(query -> assertThat(typedValues(akkord, query)).isEqualTo(typedValues(oracle, query)));
+            assertThat(TypeQueries.ALL.lines())
+                    .allSatisfy(query -> assertThat(Rows.of(akkord, query)).isEqualTo(Rows.of(oracle, query)));
+            assertThat(withParameters(akkord)).isEqualTo(withParameters(oracle));
             assertThat(ExactQueries.REFUSED.lines())
                     .allSatisfy(query -> assertThat(Rows.error(akkord, query).getSQLState())
                             .isEqualTo(Rows.error(oracle, query).getSQLState()));
@@ -102,6 +106,18 @@ class LikePostgresTest {
                                 ? Arrays.deepToString((Object[]) array.getArray())
                                 : row.getObject(i)));
             return values;
+        }
+    }
+
+    private static List<String> withParameters(Connection connection) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(
+                "SELECT c = ?, c = ?::text, c = ANY (?), ? || c, ? / 3 FROM (SELECT 'a'::char(3) AS c) t")) {
+            query.setString(1, "a ");
+            query.setString(2, "a ");
+            query.setArray(3, connection.createArrayOf("varchar", new String[] {"a "}));
+            query.setBigDecimal(4, new BigDecimal("1.50"));
+            query.setFloat(5, 0.1f);
+            return Rows.of(query.executeQuery());
         }
     }
 

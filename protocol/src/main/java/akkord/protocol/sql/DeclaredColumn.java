@@ -3,10 +3,12 @@ package akkord.protocol.sql;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.StringJoiner;
 
-/** A column of CREATE TABLE. Its name is that of a field of the records; {@code scale} counts only for {@code numeric}. */
-public record DeclaredColumn(String name, SqlType type, int scale) {
+/** A column of CREATE TABLE. Its name is that of a field of the records; {@code scale} counts only for {@code numeric}, and
+ * {@code precision} is the first number after the type. */
+public record DeclaredColumn(String name, SqlType type, int scale, boolean isVarchar, OptionalInt precision) {
     /** The scale of a {@code numeric} that names none. */
     public static final int USUAL_SCALE = 12;
 
@@ -34,8 +36,12 @@ public record DeclaredColumn(String name, SqlType type, int scale) {
             // Fields are matched by their spelling, so an unquoted name keeps its case.
             String name = in.peek(0).text();
             in.name();
+            boolean isVarchar = in.peek(0).isAny("varchar", "character");
             SqlType type = type(in);
-            if (columns.put(name, new DeclaredColumn(name, type, scale(in))) != null)
+            OptionalInt precision = in.peek(0).is("(") && in.peek(1).text().matches("\\d{1,9}")
+                    ? OptionalInt.of(Integer.parseInt(in.peek(1).text()))
+                    : OptionalInt.empty();
+            if (columns.put(name, new DeclaredColumn(name, type, scale(in), isVarchar, precision)) != null)
                 throw new SqlFailure(SqlState.AMBIGUOUS_COLUMN, "column \"" + name + "\" is declared twice");
         }
         return List.copyOf(columns.values());

@@ -8,8 +8,12 @@ SET GLOBAL TimeZone = 'UTC';
 SET GLOBAL Calendar = 'gregorian';
 SET GLOBAL errors_as_json = true;
 
+-- Fails with SQLSTATE 0A000, unless the message is NULL.
+CREATE MACRO pg_refuse(message) AS akkord_refuse(message, '');
+
 -- TreeDialect calls these.
 CREATE MACRO pg_addend(value SMALLINT) AS value, (value INTEGER) AS value, (value BIGINT) AS CAST(value AS DECIMAL(19, 0)), (value) AS value;
+CREATE MACRO pg_integer_addend(value) AS value;
 CREATE MACRO pg_numeric(value) AS value * CAST(1 AS DECIMAL(1, 0));
 CREATE MACRO pg_int4(value) AS CAST(value AS INTEGER);
 CREATE MACRO pg_float8(part) AS CAST(part AS DOUBLE);
@@ -134,6 +138,18 @@ CREATE MACRO pg_decimal_fractional(number) AS number + 0.000000000000000000;
 CREATE MACRO pg_decimal_whole(number) AS round(number);
 CREATE MACRO pg_decimal_digits(number) AS akkord_plain_number(CAST(number AS VARCHAR), '');
 CREATE MACRO pg_decimal_double(number) AS CAST(CAST(number AS VARCHAR) AS DOUBLE);
+CREATE MACRO pg_float4(number) AS CAST(number AS FLOAT);
+CREATE MACRO pg_significant_digits(number, format) AS pg_decimal_digits(printf(format, CAST(number AS DOUBLE)));
+CREATE MACRO pg_text_as_decimal(text) AS CAST(text AS DECIMAL(38, 18));
+
+-- NumericScales and NumbersAsText call these.
+CREATE MACRO pg_scale(number, candidates) AS CAST(akkord_scale(CAST(number AS VARCHAR), candidates) AS INTEGER);
+CREATE MACRO pg_written_scale(value) AS CAST(akkord_written_scale(pg_text(value), '') AS INTEGER);
+CREATE MACRO pg_scale_unless_null(number, scale) AS CASE WHEN number IS NOT NULL THEN scale END;
+CREATE MACRO pg_numeric_text(number, scales) AS akkord_numeric_text(CAST(number AS VARCHAR), CAST(scales AS VARCHAR));
+CREATE MACRO pg_numeric_json(number, scales) AS CAST(akkord_numeric_json(CAST(number AS VARCHAR), CAST(scales AS VARCHAR)) AS JSON);
+CREATE MACRO pg_numeric_texts(list, scales) AS list_transform(list, lambda __n: pg_numeric_text(__n, scales));
+CREATE MACRO pg_numeric_jsons(list, scales) AS list_transform(list, lambda __n: pg_numeric_json(__n, scales));
 
 -- Each postgres_NAME_N replaces the calls of NAME with N arguments, which DuckDB would answer otherwise than PostgreSQL.
 CREATE MACRO pg_substring(text, start, count) AS CASE WHEN count < 0 THEN error('negative substring length not allowed')
@@ -178,10 +194,20 @@ CREATE MACRO pg_zone(name) AS coalesce(MAP {'CET': 'Etc/GMT-1', 'MET': 'Etc/GMT-
 -- DuckDB would read 03/04/26 as a day in the year 3.
 CREATE MACRO pg_year_first(value) AS CASE WHEN CAST(CASE WHEN typeof(value) = 'VARCHAR' AND regexp_matches(CAST(value AS VARCHAR), '^\s*\d\d?[-/ ]')
     THEN 'a date without a four-digit year at its start' END AS DATE) IS NULL THEN value END;
--- The same check for a cast to a timestamp. It also counts the texts that PostgreSQL would round up to the next microsecond.
-CREATE MACRO pg_timestamp_text(value, counter) AS CASE WHEN CAST(CASE WHEN typeof(value) = 'VARCHAR'
+-- The same check for a cast to a timestamp. It also rounds to microseconds.
+CREATE MACRO pg_timestamp_text(value) AS CASE WHEN typeof(value) = 'VARCHAR'
     AND regexp_matches(CAST(value AS VARCHAR), '^(\s*\d\d?[-/ ]|[^.]*\.\d{6}[5-9])')
-    THEN akkord_timestamp_fault(CAST(value AS VARCHAR), counter) END AS DATE) IS NULL THEN value END;
+    THEN cast_to_type([akkord_timestamp_text(CAST(value AS VARCHAR), '')], [value])[1] ELSE value END;
+CREATE MACRO pg_rounded_text(value) AS CASE WHEN typeof(value) = 'VARCHAR'
+    THEN cast_to_type([akkord_rounded_time(CAST(value AS VARCHAR), '')], [value])[1] ELSE value END;
+CREATE MACRO pg_rounded_texts(list) AS list_transform(list, lambda __text: pg_rounded_text(__text));
+-- PostgreSQL rounds the half of a timestamp away from the year 2000. The places are negative.
+CREATE MACRO pg_rounding(micros, places) AS to_microseconds(coalesce(CAST(round(CAST(micros AS DECIMAL(20, 0)), places) AS BIGINT) - micros, 0));
+CREATE MACRO pg_rounded_timestamp(value, places) AS
+    list_transform([value], lambda __t: __t + pg_rounding(epoch_us(__t) - 946684800000000, places))[1];
+CREATE MACRO pg_rounded_timestamptz(value, places) AS pg_rounded_timestamp(value, places);
+CREATE MACRO pg_rounded_interval(value, places) AS list_transform([value], lambda __t: __t + pg_rounding(microsecond(__t), places))[1];
+CREATE MACRO pg_rounded_time(value, places) AS CAST(pg_rounded_interval(to_microseconds(epoch_us(value)), places) AS VARCHAR);
 CREATE MACRO pg_series_start(start, stop) AS cast_to_type(start, replace_type(coalesce(start, stop), NULL::DATE, NULL::TIMESTAMPTZ));
 CREATE MACRO pg_field_types(fields) AS json_type(to_json(pg_json_as_text(fields)), '$.*');
 CREATE MACRO pg_row_is_null(fields) AS coalesce(list_distinct(pg_field_types(fields)) = ['NULL'], true);
@@ -189,20 +215,23 @@ CREATE MACRO pg_row_is_not_null(fields) AS coalesce(NOT list_contains(pg_field_t
 CREATE MACRO pg_unknown_type() AS CAST('unknown' AS VARCHAR);
 CREATE MACRO pg_row_or_null(fields, is_present) AS CASE WHEN is_present THEN fields END;
 CREATE MACRO pg_unpadded(text, length) AS rtrim(text, ' ');
+CREATE MACRO pg_untrimmed(text, length) AS text;
+CREATE MACRO pg_without_padding(text, width) AS coalesce(pg_refuse(CASE WHEN length(text) < width OR ends_with(text, ' ')
+    THEN 'the trailing spaces of a char(n) or bpchar cannot be kept here; cast it to text, or write rpad(value, n, '' '')' END), text);
 CREATE MACRO pg_padded(text, length) AS rpad(text, length, ' ');
 CREATE MACRO pg_slice_bound(index) AS CASE WHEN index < 0 THEN 0 ELSE index END;
 CREATE MACRO pg_subscript(index) AS CASE WHEN typeof(index) LIKE '%INT%' AND CAST(index AS VARCHAR) LIKE '-%' THEN NULL ELSE index END;
 -- The inner cast fails for a text with a fraction, which DuckDB would round. Unlike error(), it is allowed inside try().
 CREATE MACRO pg_whole(value) AS CASE WHEN CAST(CASE WHEN typeof(value) LIKE 'VARCHAR%' AND regexp_matches(CAST(value AS VARCHAR), '\.\d*[1-9]|[eE]-')
     THEN CAST(value AS VARCHAR) || ' (not a whole number)' END AS BIGINT) IS NULL THEN value END;
-CREATE MACRO pg_whole_beside(value, other) AS CASE WHEN regexp_matches(typeof(other), 'INT(EGER)?$') THEN pg_whole(value) ELSE value END;
 
 -- NestedMacros calls these.
 CREATE MACRO pg_text_once(value) AS list_transform([value], lambda __once: pg_text(__once))[1];
 CREATE MACRO pg_output_once(value) AS list_transform([value], lambda __once: pg_output(__once))[1];
 CREATE MACRO pg_whole_once(value) AS list_transform([value], lambda __once: pg_whole(__once))[1];
 CREATE MACRO pg_year_first_once(value) AS list_transform([value], lambda __once: pg_year_first(__once))[1];
-CREATE MACRO pg_timestamp_text_once(value, counter) AS list_transform([value], lambda __once: pg_timestamp_text(__once, counter))[1];
+CREATE MACRO pg_timestamp_text_once(value) AS list_transform([value], lambda __once: pg_timestamp_text(__once))[1];
+CREATE MACRO pg_rounded_text_once(value) AS list_transform([value], lambda __once: pg_rounded_text(__once))[1];
 
 -- Functions of PostgreSQL that DuckDB lacks or names otherwise.
 CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, characters);

@@ -45,7 +45,14 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
 
     private long execute() {
         SqlRequest request = statement.getRequest();
-        Topics topics = new Topics(link, setup, statement.getCheckpoint().getColumnsList());
+        boolean isLegacy = statement.hasTarget()
+                ? statement.getTarget().getKeepsOldResults()
+                        || statement.getTarget().getHasLegacyDialect()
+                : setup.getLegacyDialect();
+        Topics topics = new Topics(
+                link,
+                setup.toBuilder().setLegacyDialect(isLegacy).build(),
+                statement.getCheckpoint().getColumnsList());
         Optional<KeyLookup> lookup =
                 statement.hasLive() || !statement.getDefinesView().isEmpty()
                         ? Optional.empty()

@@ -67,8 +67,6 @@ class QueriesTest {
                 "1.0 / 2 / 3",
                 "1.123456789012345678 / n FROM orders",
                 "avg(x) FROM (VALUES (1), (1), (2)) v(x)",
-                "avg(x) FROM generate_series(1, 3) x",
-                "x / 0.1 FROM generate_series(1, 3) x",
                 "sum(n::bigint) / 3 FROM orders",
                 "coalesce(length(typname)::numeric(38, 1), 0.125::numeric(38, 3)) FROM pg_type"
             })
@@ -128,7 +126,6 @@ class QueriesTest {
             (ARRAY[1] || '{2}') IS NULL; write ARRAY; f
             'ab'::bytea = '\\x6162'; need a cast; f
             '03/04/26'::date; four-digit year; 0003-04-26
-            x = '1.4'::text FROM generate_series(1, 1) x; not a whole number; t
             0x10; must be decimal; 0
             x'1f'; bit strings; \\x1f
             "S" FROM t; column "S" does not exist; a
@@ -161,21 +158,6 @@ class QueriesTest {
                 return true;
             });
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            ARRAY['a'::char(2)]; {a}; trailing spaces
-            5 / 4 = '1.4'::text; t; cast the text
-            nullif(1, s) IS NULL FROM (SELECT '1.' || 4 AS s) t; t; cast the text
-            1e-1 + 2e-1; 0.30000000000000004; exponent
-            'a'::char(2) = 'a '::varchar; f; spaces of a varchar
-            '10:00:00.1234567'::time; 10:00:00.123456; beyond microseconds
-            ('2026-01-01 10:00:00.123456' || 7)::timestamp; 2026-01-01 10:00:00.123456; beyond microseconds
-            """)
-    void aResultThatStaysAsInEarlierReleasesGetsANotice(String select, String result, String notice) {
-        assertThat(node.rows("SELECT " + select)).containsExactly(result);
-        assertThat(node.notices).singleElement().asString().contains(notice);
     }
 
     @Test

@@ -3,6 +3,7 @@ package akkord.protocol.engine.dialect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.Unsupported;
 import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.NearestName;
 import akkord.protocol.sql.SqlFailure;
@@ -108,7 +109,12 @@ public final class ErrorDialect {
                     .at(positionOf(object.group(2)));
         }
         Matcher refusal = REFUSAL.matcher(text);
-        if (refusal.find()) return new SqlFailure(SqlState.DATA_EXCEPTION, refusal.group(1));
+        if (refusal.find())
+            return new SqlFailure(
+                    text.contains(Unsupported.class.getName())
+                            ? SqlState.FEATURE_NOT_SUPPORTED
+                            : SqlState.DATA_EXCEPTION,
+                    refusal.group(1));
         String searched = (failed.detail("exception_type") + ": " + text).toLowerCase(Locale.ROOT);
         SqlState state = RULES.stream()
                 .filter(rule ->

@@ -33,11 +33,8 @@ public final class TokenDialect {
     /** Stands in for {@code ->}, which binds less tightly than AND in DuckDB. It binds like {@code ->>}. */
     static final String JSON_ARROW = ">>=";
 
-    /** With a length at its end, it stands in for {@code varchar(n)}, whose length DuckDB would drop. */
+    /** With a length at its end, it stands in for {@code varchar(n)}, whose length DuckDB would drop, in the legacy dialect. */
     static final String LIMITED_TEXT = "akkord_varchar_";
-
-    /** The same for {@code char(n)}. */
-    static final String PADDED_TEXT = "akkord_char_";
 
     /** The macro around a number in the path of {@code #>}. Without an argument it stands for the empty path. */
     public static final String PATH_STEP = "pg_path_step";
@@ -68,6 +65,9 @@ public final class TokenDialect {
 
     /** Casts to these only change how PostgreSQL prints an object's number. */
     private static final Set<String> OBJECT_TYPES = Set.of("regclass", "regtype", "regproc", "regnamespace", "regrole");
+
+    /** Only parameters have these types. They differ from {@code text} in whether trailing spaces count. */
+    private static final Set<String> CHARACTER_TYPES = Set.of("varchar", "varchar[]", "bpchar");
 
     private final Tokens in;
     private final SqlRequest request;
@@ -112,9 +112,11 @@ public final class TokenDialect {
             return;
         }
         if (in.peek(2).is("_pg_expandarray") && in.accept("information_schema", ".")) return;
+        Optional<String> standIn = isLegacy ? Optional.empty() : TypeDialect.read(in, expectsType);
+        standIn.ifPresent(out::append);
         boolean isType = expectsType || (!isLegacy && isTypedLiteral());
         expectsType = false;
-        if (isType && type()) return;
+        if (standIn.isPresent() || (isType && type()) || extract()) return;
         if (qualifiedOperator() || defaultCollation() || objectCast() || anyOfLiteral() || jsonPath() || similarTo())
             return;
         Token token = in.next();
@@ -123,6 +125,14 @@ public final class TokenDialect {
             case QUOTED_NAME -> out.append(Lexer.quoteName(token.text()));
             case STRING -> out.append(untyped(token.text()));
             case PARAMETER -> out.append(' ').append(parameter(token)).append(' ');
+            case NUMBER ->
+                out.append(
+                        isLegacy
+                                ? token.text()
+                                : TypeDialect.number(
+                                        token.text(),
+                                        in.peek(0).is("::")
+                                                || (in.peek(0).is("as") && Boolean.TRUE.equals(inCast.peek()))));
             case UNCLOSED -> throw in.syntaxError(token);
             default -> out.append(token.is("->") ? " " + JSON_ARROW + " " : token.text());
         }
@@ -133,11 +143,20 @@ public final class TokenDialect {
 
     /** Whether a literal such as {@code numeric '1.5'} begins here, whose type needs a translation. */
     private boolean isTypedLiteral() {
-        return in.peek(0).isAny("numeric", "decimal", "float")
-                ? in.peek(1).kind() == Kind.STRING
-                : in.peek(0).isAny("char", "character", "varchar")
-                        && in.peek(1).is("(")
-                        && in.peek(4).kind() == Kind.STRING;
+        return in.peek(0).isAny("numeric", "decimal", "float") && in.peek(1).kind() == Kind.STRING;
+    }
+
+    private boolean extract() {
+        if (isLegacy
+                || !in.peek(0).is("extract")
+                || !in.peek(1).is("(")
+                || !in.peek(3).is("from")) return false;
+        out.append(TypeDialect.EXTRACT + "(")
+                .append(Lexer.quoteString(in.peek(2).text()))
+                .append(',');
+        in.take(4);
+        inCast.push(false);
+        return true;
     }
 
     private String word(Token word) {
@@ -185,20 +204,12 @@ public final class TokenDialect {
 
     private boolean type() {
         int length = in.peek(1).is("varying") ? 3 : 2;
-        boolean isPadded = !isLegacy && length == 2 && in.peek(0).isAny("char", "character", "bpchar");
-        if (isPadded && !in.peek(0).is("bpchar") && !in.peek(1).isAny("(", "[")) {
-            in.next();
-            out.append(PADDED_TEXT).append("1 ");
-            return true;
-        }
-        if ((isPadded || in.peek(0).isAny("varchar", "char", "character"))
+        if (in.peek(0).isAny("varchar", "char", "character")
                 && in.peek(length - 1).is("(")
                 && in.peek(length).text().matches("\\d{1,9}")
                 && in.peek(length + 1).is(")")
                 && !in.peek(length + 2).is("[")) {
-            out.append(isPadded ? PADDED_TEXT : LIMITED_TEXT)
-                    .append(in.peek(length).text())
-                    .append(' ');
+            out.append(LIMITED_TEXT).append(in.peek(length).text()).append(' ');
             in.take(length + 2);
             return true;
         }
@@ -317,7 +328,7 @@ public final class TokenDialect {
         if (token.kind() == Kind.STRING) return Optional.of(token.text());
         if (token.kind() != Kind.PARAMETER || request.getDescribeOnly()) return Optional.empty();
         SqlParameter value = value(token);
-        boolean isText = value.getType().isEmpty() || value.getType().equals(SqlType.TEXT.typeName());
+        boolean isText = value.getType().isEmpty() || value.getType().matches("text|varchar|bpchar");
         return isText && value.hasText() ? Optional.of(value.getText()) : Optional.empty();
     }
 
@@ -333,14 +344,19 @@ public final class TokenDialect {
         SqlParameter value = value(token);
         String type = value.getType();
         if (request.getDescribeOnly())
-            return type.isEmpty() ? "$" + token.text() : "CAST($" + token.text() + " AS " + duckType(type) + ")";
+            return type.isEmpty() ? "$" + token.text() : "CAST($" + token.text() + " AS " + parameterType(type) + ")";
         if (type.isEmpty()) return value.hasText() ? untyped(value.getText()) : "NULL";
         if (!value.hasText()) return "CAST(NULL AS " + duckType(type) + ")";
         SqlType element = element(type);
         if (SqlType.isArray(type))
-            return "CAST([" + list(ArrayText.parse(value.getText()), element) + "] AS " + duckType(type) + ")";
-        String target = element == SqlType.NUMERIC ? decimalType(value.getText()) : duckType(type);
+            return "CAST([" + list(ArrayText.parse(value.getText()), element) + "] AS " + parameterType(type) + ")";
+        String target = element == SqlType.NUMERIC ? decimalType(value.getText()) : parameterType(type);
         return "CAST(" + literal(value.getText(), element) + " AS " + target + ")";
+    }
+
+    private String parameterType(String type) {
+        if (isLegacy || !CHARACTER_TYPES.contains(type)) return duckType(type);
+        return TypeDialect.standIn(type.equals("bpchar") ? "char" : "varchar", 0) + (SqlType.isArray(type) ? "[]" : "");
     }
 
     /** The usual stand-in for {@code numeric}, unless the number does not fit it. */
@@ -367,6 +383,7 @@ public final class TokenDialect {
     }
 
     private static SqlType element(String type) {
+        if (CHARACTER_TYPES.contains(type)) return SqlType.TEXT;
         return SqlType.elementOf(type)
                 .orElseThrow(() -> new SqlFailure(SqlState.UNDEFINED_OBJECT, "type \"" + type + "\" does not exist"));
     }

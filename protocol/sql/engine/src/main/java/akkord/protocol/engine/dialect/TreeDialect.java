@@ -2,16 +2,17 @@ package akkord.protocol.engine.dialect;
 
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.ResultType;
+import akkord.protocol.engine.duckdb.TimeText;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.sql.Lexer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,22 +26,27 @@ public final class TreeDialect {
     /** A macro of setup.sql with this prefix, a function's name and a number of arguments replaces such calls of the function. */
     public static final String REPLACEMENT = "postgres_";
 
-    /** The macro around a cast to {@code char(n)}. Its second argument is n. */
+    /** The macro around a cast to {@code char(n)}. Its second argument is n, or 0 for {@code bpchar}. */
     public static final String UNPADDED = "pg_unpadded";
+    /** The same, but it refuses a value that has trailing spaces. */
+    public static final String WITHOUT_PADDING = "pg_without_padding";
     /** The macro for {@code json_each} with all of DuckDB's columns. */
     public static final String JSON_EACH = "pg_json_each";
+
+    /** The names of the types that hold microseconds. */
+    public static final Pattern ROUNDED_TIMES = Pattern.compile("(?i)interval|time(stamp)?(tz| with time zone)?");
 
     private static final Map<String, String> LIKES =
             Map.of("~~", "like_escape", "!~~", "not_like_escape", "~~*", "ilike_escape", "!~~*", "not_ilike_escape");
     private static final Set<String> SCALARS_IN_FROM = Set.of(
             "string_to_array", "parse_ident", "current_schema", "current_schemas", "current_setting", "version", "now");
     private static final Pattern PATH_STEP = Pattern.compile("\\.(\\w+)|\\[(\\d{1,9})]");
-    private static final Pattern TIME_THAT_ROUNDS_UP = Pattern.compile("[-\\d T]+:\\d\\d:\\d\\d\\.\\d{6}[5-9]");
     private static final Pattern TAKES_LIST = Pattern.compile(
             "unnest|list.*|array_.*|ARRAY_(EXTRACT|SLICE)|LAMBDA|len|length|cardinality|contains|apply|filter|reduce");
     private static final Pattern GIVES_TEXT =
             Pattern.compile("concat(_ws)?|upper|lower|[lrb]?trim|replace|pg_json_member_text");
-    private static final Pattern GIVES_TIME = Pattern.compile("[-+]|date_trunc|timezone|to_timestamp|now");
+    private static final Pattern GIVES_TIME =
+            Pattern.compile("[-+]|date_trunc|timezone|to_timestamp|now|pg_rounded_.*|to_[a-z]+s");
     private static final int PATH_CHARS_MAX = 200;
 
     /** These functions of DuckDB read the numbers of a document as doubles. */
@@ -54,8 +60,15 @@ public final class TreeDialect {
     private static final Set<String> USER_NAMES = Set.of("current_user", "session_user", "current_role", "user");
 
     /** Functions that DuckDB's parser renames. */
-    private static final Map<String, String> PARSED_NAMES =
-            Map.of("count_star", "count", "list_value", "array", RegexDialect.MATCHES, "regexp_matches");
+    private static final Map<String, String> PARSED_NAMES = Map.of(
+            "count_star",
+            "count",
+            "list_value",
+            "array",
+            RegexDialect.MATCHES,
+            "regexp_matches",
+            TypeDialect.EXTRACT,
+            "date_part");
 
     private static final Map<String, String> CLOCKS = Map.of(
             "now", "TIMESTAMPTZ",
@@ -69,12 +82,11 @@ public final class TreeDialect {
     private final String user;
     private final String version;
     private final boolean isLegacy;
-    private final Consumer<String> notices;
     /** The arguments of round and trunc, whose further digits nobody misses. */
     private final Set<JsonNode> rounded = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
-    public TreeDialect(DuckSession duck, String user, String version, boolean isLegacy, Consumer<String> notices) {
-        this.notices = notices;
+    public TreeDialect(DuckSession duck, String user, String version, boolean isLegacy) {
+
         this.isLegacy = isLegacy;
         this.duck = duck;
         this.user = user;
@@ -95,6 +107,7 @@ public final class TreeDialect {
         if (!isLegacy) {
             for (JsonNode select : Trees.all(query, node -> node.has("select_list")))
                 unnestSeries(select.path("select_list"));
+            new TypeDialect(duck).translate(query);
             new RowDialect(duck).translate(query);
             new RegexDialect(duck).translate(query);
             jsonb.translate(query);
@@ -243,10 +256,6 @@ public final class TreeDialect {
     private void translateExpression(ObjectNode expression) {
         if (Trees.is(expression, "COLUMN_REF")) translateColumn(expression);
         if (Trees.is(expression, "CAST")) translateCast(expression);
-        if (!isLegacy
-                && TIME_THAT_ROUNDS_UP
-                        .matcher(Trees.literal(expression).orElse(""))
-                        .lookingAt()) notices.accept(DuckSession.CUT_TIME_NOTICE);
         if (expression.path("subquery_type").asText().equals("ANY"))
             anyOfArray(expression.at("/subquery/node/select_list/0"));
         if (Trees.type(expression).equals("ARRAY_EXTRACT") && !isText(expression.at("/children/1")))
@@ -455,19 +464,19 @@ public final class TreeDialect {
                 && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
             wrap(value, "pg_whole");
         String type = cast.at("/cast_type/type_info/expr/type_name").asText();
-        if (!isLegacy && !cast.path("try_cast").asBoolean())
-            checkTimeText(value, type.isEmpty() ? cast.at("/cast_type/id").asText() : type);
-        if (type.matches("(" + TokenDialect.LIMITED_TEXT + "|" + TokenDialect.PADDED_TEXT + ")\\d+")) {
+        if (!isLegacy) checkTimeText(cast, value);
+        if (type.matches(TokenDialect.LIMITED_TEXT + "\\d+")) {
             asText(value);
             ObjectNode cut = duck.parseExpression("\"left\"(CAST(1 AS VARCHAR), " + length(type) + ")");
             ((ObjectNode) cut.at("/children/0")).set("child", value);
             Trees.replace(cast, cut);
-            if (type.startsWith(TokenDialect.PADDED_TEXT)) wrap(duck, cast, UNPADDED, length(type));
             return;
         }
         if (cast.at("/cast_type/type_info/scale").asInt() != ResultType.BARE_NUMERIC_SCALE
                 || Trees.is(value, "PARAMETER")) return;
         String literal = Trees.literal(value).orElse("");
+        if (!isLegacy && literal.matches("-?\\d{1,38}(\\.\\d{1,38})?[eE]-\\d{1,3}"))
+            literal = new BigDecimal(literal).toPlainString();
         int literalScale = value.at("/value/type/type_info/scale").asInt();
         if (literalScale > ResultType.BARE_NUMERIC_SCALE)
             ((ObjectNode) cast.at("/cast_type/type_info")).put("scale", literalScale);
@@ -480,14 +489,34 @@ public final class TreeDialect {
         }
     }
 
-    /** Checks the operand of a cast to a date or a time. */
-    private void checkTimeText(ObjectNode value, String type) {
-        if (!type.matches("(?i)date|time(stamp.*)?")
+    /** Checks and rounds the operand of a cast to a date, a time or an interval. */
+    private void checkTimeText(JsonNode cast, ObjectNode value) {
+        String type = Trees.typeName(cast.path("cast_type"));
+        if (ROUNDED_TIMES.matcher(type).matches()) roundTime(value);
+        else if (ROUNDED_TIMES
+                .matcher(Trees.typeName(cast.at("/cast_type/type_info/child_type")))
+                .matches()) {
+            if (Trees.operation(value).matches("list_value|ARRAY_CONSTRUCTOR"))
+                value.path("children").forEach(TreeDialect::roundTime);
+            else if (!Trees.is(value, "CONSTANT") && !Trees.any(value, part -> Trees.is(part, "PARAMETER")))
+                wrap(value, "pg_rounded_texts");
+        }
+        boolean isInterval = type.equalsIgnoreCase("interval");
+        if (!(type.equalsIgnoreCase("date") || ROUNDED_TIMES.matcher(type).matches())
+                || cast.path("try_cast").asBoolean()
+                || (Trees.is(value, "CONSTANT") && (isInterval || !Trees.isString(value)))
                 || GIVES_TIME.matcher(Trees.functionName(value)).matches()
                 || Trees.literal(value).orElse("").matches("\\d{4}.*|\\d+:.*")
                 || Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR"))) return;
         if (type.equalsIgnoreCase("date")) wrap(value, "pg_year_first");
-        else wrap(duck, value, "pg_timestamp_text", duck.cutTimeCounter());
+        else wrap(value, isInterval ? "pg_rounded_text" : "pg_timestamp_text");
+    }
+
+    /** Rounds a value to microseconds if it is a quoted literal. */
+    public static void roundTime(JsonNode value) {
+        if (Trees.isString(value))
+            value.withObjectProperty("value")
+                    .put("value", TimeText.rounded(value.at("/value/value").asText()));
     }
 
     /** In PostgreSQL a series between two dates has a time zone. */
@@ -542,8 +571,13 @@ public final class TreeDialect {
     /** Gives now() and its synonyms one value, also in the conditions that narrow a scan. */
     public void fixClock(ObjectNode query, long nowMillis) {
         String now = "make_timestamptz(" + 1000 * nowMillis + ")";
-        for (ObjectNode clock : Trees.all(query, node -> !clockType(node).isEmpty()))
-            Trees.replace(clock, duck.parseExpression("CAST(" + now + " AS " + clockType(clock) + ")"));
+        for (ObjectNode clock : Trees.all(query, node -> !clockType(node).isEmpty())) {
+            int digits = isLegacy
+                    ? TimeText.PRECISION
+                    : clock.at("/children/0/value/value").asInt(TimeText.PRECISION);
+            String value = "CAST(" + now + " AS " + clockType(clock) + ")";
+            Trees.replace(clock, duck.parseExpression(TimeText.withPrecision(value, clockType(clock), digits)));
+        }
     }
 
     public static boolean usesClock(ObjectNode query) {

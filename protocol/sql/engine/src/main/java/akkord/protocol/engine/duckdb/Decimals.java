@@ -1,5 +1,7 @@
 package akkord.protocol.engine.duckdb;
 
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -40,6 +42,7 @@ final class Decimals {
                     case "*" -> left.multiply(right);
                     case "/" -> left.divide(right, QUOTIENT_DIGITS);
                     case "%" -> left.remainder(right);
+                    case "power" -> power(left, right, onRounded);
                     case "round" -> left.setScale(scale(right), RoundingMode.HALF_UP);
                     case "trunc" -> left.setScale(scale(right), RoundingMode.DOWN);
                     default -> throw new IllegalArgumentException("unknown operator " + parts[1]);
@@ -47,6 +50,16 @@ final class Decimals {
         String nearest = NumberOutput.toString(exact.doubleValue(), true);
         if (!isFinite(nearest) || new BigDecimal(nearest).compareTo(exact) != 0) onRounded.run();
         return nearest;
+    }
+
+    private static BigDecimal power(BigDecimal base, BigDecimal exponent, Runnable onRounded) {
+        double binary = Math.pow(base.doubleValue(), exponent.doubleValue());
+        if (!Double.isFinite(binary))
+            throw new SqlFailure(SqlState.DATA_EXCEPTION, "the power is undefined or out of range");
+        if (exponent.stripTrailingZeros().scale() <= 0 && Math.abs(exponent.doubleValue()) <= SCALE_MAX)
+            return base.pow(exponent.intValue(), QUOTIENT_DIGITS);
+        onRounded.run();
+        return new BigDecimal(NumberOutput.toString(binary, true));
     }
 
     /** Adds a decimal sum and a binary one. Each is empty if it had no addends. */
@@ -78,11 +91,12 @@ final class Decimals {
             case "*" -> Double.toString(left * right);
             case "/", "div" -> Double.toString(left / right);
             case "%" -> null;
+            case "power" -> Double.toString(Math.pow(left, right));
             default -> Double.toString(left);
         };
     }
 
-    private static BigDecimal parse(String text) {
+    static BigDecimal parse(String text) {
         if (text.length() <= SCALE_MAX) {
             BigDecimal number = new BigDecimal(text);
             if (Math.abs((long) number.scale()) <= SCALE_MAX) return number;
@@ -94,7 +108,7 @@ final class Decimals {
         return (int) Math.max(-SCALE_MAX, Math.min(SCALE_MAX, digits.doubleValue()));
     }
 
-    private static boolean isFinite(String number) {
+    static boolean isFinite(String number) {
         return Character.isDigit(number.charAt(number.length() - 1));
     }
 

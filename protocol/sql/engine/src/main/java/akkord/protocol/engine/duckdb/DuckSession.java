@@ -82,9 +82,6 @@ public final class DuckSession implements AutoCloseable {
         }
     }
 
-    public static final String CUT_TIME_NOTICE =
-            "the digits of a time beyond microseconds are cut, and PostgreSQL rounds them; write at most six after the point";
-
     private static final long DELETED_ROWS_MAX = 200_000;
     private static final String LOST_ERROR = "Invalid result set";
     private static final int CONVERSION_CHARS_MAX = 4 << 20;
@@ -116,10 +113,6 @@ public final class DuckSession implements AutoCloseable {
     private volatile boolean isInexact;
     /** A live query would otherwise repeat the notice at each step. */
     private boolean isInexactReported;
-
-    private String cutTimeCounter = "";
-    private volatile boolean hasCutTime;
-    private boolean isCutTimeReported;
 
     private DuckSession(Connection connection, ScanFunction scans, Set<String> macros, Runnable checkNotCancelled) {
         this.connection = connection;
@@ -185,12 +178,6 @@ public final class DuckSession implements AutoCloseable {
         return inexactCounter;
     }
 
-    /** Returns the literal by which the macro {@code pg_timestamp_text} reports cut digits for {@link #takeNotices}. */
-    public String cutTimeCounter() {
-        if (cutTimeCounter.isEmpty()) cutTimeCounter = counter(() -> hasCutTime = true);
-        return cutTimeCounter;
-    }
-
     private String counter(Runnable count) {
         long handle = scans.register(count);
         handles.add(handle);
@@ -208,10 +195,6 @@ public final class DuckSession implements AutoCloseable {
             messages.add(
                     "a quotient, an average or a result computed from JSON numbers has more digits than double precision holds, and is rounded;"
                             + " cast the fields to float8 to accept the rounding, or to numeric to keep the digits of sums and products");
-        }
-        if (hasCutTime && !isCutTimeReported) {
-            isCutTimeReported = true;
-            messages.add(CUT_TIME_NOTICE);
         }
         return messages.stream()
                 .map(message -> SqlNotice.newBuilder().setMessage(message).build())

@@ -85,7 +85,8 @@ public record ResultType(SqlType element, boolean isArray, boolean trimsZeros) {
         return switch (element) {
             case BOOL -> cast.substring(0, 1);
             case DATE, TIMESTAMP, TIMESTAMPTZ -> TimeText.withEraLast(cast);
-            case FLOAT4, FLOAT8 -> floatText(cast);
+            case FLOAT4 -> floatText(cast, 6);
+            case FLOAT8 -> floatText(cast, 15);
             case NUMERIC -> trimsZeros || cast.startsWith(".") || cast.startsWith("-.") ? decimalText(cast) : cast;
             case INTERVAL ->
                 cast.replace("month", "mon")
@@ -100,20 +101,24 @@ public record ResultType(SqlType element, boolean isArray, boolean trimsZeros) {
         return (trimsZeros ? number.stripTrailingZeros() : number).toPlainString();
     }
 
-    private static String floatText(String cast) {
+    /** @param wholeDigitsMax PostgreSQL writes a longer number with an exponent, and DuckDB only from 17 digits on */
+    private static String floatText(String cast, int wholeDigitsMax) {
         return switch (cast) {
             case "inf" -> "Infinity";
             case "-inf" -> "-Infinity";
             case "nan", "-nan" -> "NaN";
             default -> {
                 String text = cast.endsWith(".0") ? cast.substring(0, cast.length() - 2) : cast;
-                // DuckDB begins to write exponents one digit later.
-                yield text.length() >= 16 && text.matches("-?\\d{16}(\\.\\d+)?")
-                        ? new BigDecimal(text)
-                                        .movePointLeft(15)
+                if (text.length() <= wholeDigitsMax || text.contains("e")) yield text;
+                int exponent = (text + ".").indexOf('.') - (text.startsWith("-") ? 2 : 1);
+                yield exponent < wholeDigitsMax
+                        ? text
+                        : new BigDecimal(text)
+                                        .movePointLeft(exponent)
                                         .stripTrailingZeros()
-                                        .toPlainString() + "e+15"
-                        : text;
+                                        .toPlainString()
+                                + (exponent < 10 ? "e+0" : "e+")
+                                + exponent;
             }
         };
     }

@@ -29,6 +29,11 @@ public final class Trees {
 
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
+    /** Begins the names of the properties that the rewrites add for each other. DuckDB does not get them. */
+    public static final String NOTE = "note_";
+    /** PostgreSQL's type of an expression, where DuckDB's does not show it. */
+    public static final String TYPE_NOTE = NOTE + "type";
+
     private Trees() {}
 
     public static ObjectNode object() {
@@ -82,6 +87,7 @@ public final class Trees {
             String separator = "";
             json.append('{');
             for (var field : node.properties()) {
+                if (field.getKey().startsWith(NOTE)) continue;
                 write(
                         field.getValue(),
                         json.append(separator)
@@ -196,11 +202,22 @@ public final class Trees {
                             || columnPath(a)
                                     .get(0)
                                     .equalsIgnoreCase(columnPath(b).get(0)));
-        if (!a.isContainerNode() || a.size() != b.size()) return a.equals(b);
+        if (!a.isContainerNode() || !b.isContainerNode() || (a.isArray() && a.size() != b.size())) return a.equals(b);
         for (int i = 0; a.isArray() && i < a.size(); i++) if (!isSame(a.path(i), b.path(i))) return false;
-        return a.properties().stream()
-                .allMatch(part -> part.getKey().matches("alias|query_location.*")
-                        || isSame(part.getValue(), b.path(part.getKey())));
+        return b.properties().stream().allMatch(part -> !isSignificant(part.getKey()) || a.has(part.getKey()))
+                && a.properties().stream()
+                        .allMatch(part ->
+                                !isSignificant(part.getKey()) || isSame(part.getValue(), b.path(part.getKey())));
+    }
+
+    /** Whether a property is part of an expression's meaning. */
+    public static boolean isSignificant(String property) {
+        return !property.equals("alias") && !property.startsWith("query_location") && !property.startsWith(NOTE);
+    }
+
+    /** Returns the name of a cast's type, as it is written if the parser does not know it. */
+    public static String typeName(JsonNode type) {
+        return type.at("/type_info/expr/type_name").asText(type.path("id").asText());
     }
 
     /** Copies an expression. The copy shares the tables of its subqueries, since the planner knows tables by their identity. */

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.iceberg;
 
+import akkord.protocol.engine.duckdb.TimeText;
 import akkord.protocol.engine.iceberg.columns.Column;
 import akkord.protocol.engine.topic.FieldType;
 import akkord.protocol.engine.topic.TopicTable;
@@ -33,6 +34,7 @@ final class SameValues {
     }
 
     private static boolean gives(Column column, FieldType wanted) {
+        if (wanted.sql().startsWith("TIMESTAMP") && wanted.scale() != TimeText.PRECISION) return false;
         return switch (column.type()) {
             case BOOLEAN, DOUBLE, DATE, TIMESTAMP, JSON ->
                 wanted.sql().equals(column.type().name()) && wanted.kind() != FieldType.Kind.JSONB;

@@ -300,7 +300,6 @@ final class LivePlan {
                 .hashString(
                         shape.toString()
                                 .replace(", " + duck.roundingCounter() + ")", ")")
-                                .replace(", " + duck.cutTimeCounter() + ")", ")")
                                 .replace(", " + duck.inexactCounter() + ")", ")"),
                         UTF_8)
                 .toString();

@@ -9,6 +9,8 @@ import akkord.protocol.engine.plan.JsonbValues.Value;
 import akkord.protocol.engine.topic.FieldType;
 import akkord.protocol.engine.topic.RecordColumn;
 import akkord.protocol.engine.topic.TopicTable;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Multiset;
@@ -20,7 +22,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -84,6 +85,7 @@ final class ColumnNames {
     /**
      * @param column the name by which DuckDB knows it
      * @param element describes the elements of an array of JSON numbers
+     * @param scales see {@link NumericScales}
      */
     record Column(
             String table,
@@ -92,9 +94,10 @@ final class ColumnNames {
             boolean isJsonNumber,
             Representation representation,
             Optional<Column> element,
-            Value jsonb) {
+            Value jsonb,
+            Set<String> scales) {
         Column(String table, String name, String column, boolean isJsonNumber, Representation representation) {
-            this(table, name, column, isJsonNumber, representation, Optional.empty(), Value.OTHER);
+            this(table, name, column, isJsonNumber, representation, Optional.empty(), Value.OTHER, Set.of());
         }
 
         /** Describes a column that has the values of both. */
@@ -106,15 +109,26 @@ final class ColumnNames {
                     isJsonNumber || other.isJsonNumber,
                     representation.and(other.representation),
                     Stream.concat(element.stream(), other.element.stream()).reduce(Column::and),
-                    jsonb.and(other.jsonb));
+                    jsonb.and(other.jsonb),
+                    NumericScales.union(scalesBeside(other), other.scalesBeside(this)));
+        }
+
+        private Set<String> scalesBeside(Column other) {
+            return representation == Representation.OTHER && scales.isEmpty() && other.representation.isNumeric()
+                    ? NumericScales.UNKNOWN
+                    : scales;
         }
 
         Column named(String newTable, String newName, String newColumn) {
-            return new Column(newTable, newName, newColumn, isJsonNumber, representation, element, jsonb);
+            return new Column(newTable, newName, newColumn, isJsonNumber, representation, element, jsonb, scales);
         }
 
         Column with(Value newJsonb) {
-            return new Column(table, name, column, isJsonNumber, representation, element, newJsonb);
+            return new Column(table, name, column, isJsonNumber, representation, element, newJsonb, scales);
+        }
+
+        Column withScales(Set<String> newScales) {
+            return new Column(table, name, column, isJsonNumber, representation, element, jsonb, newScales);
         }
 
         static Column unknown(String table, String name) {
@@ -122,7 +136,9 @@ final class ColumnNames {
         }
 
         Column withUnknownType() {
-            return new Column(table, name, column, isJsonNumber, Representation.OTHER).with(jsonb);
+            return new Column(table, name, column, isJsonNumber, Representation.OTHER)
+                    .with(jsonb)
+                    .withScales(scales);
         }
     }
 
@@ -135,8 +151,11 @@ final class ColumnNames {
     private final JsonbValues jsonb;
     private final JsonbClauses clauses;
     private final Origins origins = new Origins();
+    private final IntegerSums integerSums = new IntegerSums(origins);
     private final QuotedLiterals quoted;
     private final PaddedTexts padded;
+    private final NumericScales scales;
+    private final NumbersAsText numbersAsText;
     private final NestedArrays arrays;
     private final JoinStars stars;
     private final WholeRows rows;
@@ -167,13 +186,15 @@ final class ColumnNames {
             boolean isLive,
             Set<String> exactNames,
             Multiset<String> lateralAliases,
-            Map<JsonNode, List<DuckSession.Column>> catalogColumns) {}
+            Map<JsonNode, List<DuckSession.Column>> catalogColumns,
+            OperandTypes types) {}
 
-    private ColumnNames(
-            DuckSession duck, JsonNode query, Map<JsonNode, TopicTable> topics, Rules rules, Consumer<String> notices) {
-        arithmetic = new JsonArithmetic(duck);
-        quoted = new QuotedLiterals(duck, arithmetic, origins);
-        padded = new PaddedTexts(duck, origins, notices);
+    private ColumnNames(DuckSession duck, JsonNode query, Map<JsonNode, TopicTable> topics, Rules rules) {
+        arithmetic = new JsonArithmetic(duck, rules.types());
+        scales = new NumericScales(duck, arithmetic, origins, rules.types());
+        numbersAsText = new NumbersAsText(duck, arithmetic, scales, origins, rules.types(), jsonNumbers::contains);
+        quoted = new QuotedLiterals(duck, arithmetic, rules.types());
+        padded = new PaddedTexts(duck, origins, arithmetic);
         arrays = new NestedArrays(duck, origins);
         stars = new JoinStars(duck);
         rows = new WholeRows(duck);
@@ -193,20 +214,16 @@ final class ColumnNames {
      *
      * @param topics by the identity of their {@link TableReference#node}, which is not yet replaced
      */
-    static Findings resolve(
-            DuckSession duck,
-            ObjectNode query,
-            Map<JsonNode, TopicTable> topics,
-            Rules rules,
-            Consumer<String> notices) {
-        ColumnNames names = new ColumnNames(duck, query, topics, rules, notices);
+    static Findings resolve(DuckSession duck, ObjectNode query, Map<JsonNode, TopicTable> topics, Rules rules) {
+        ColumnNames names = new ColumnNames(duck, query, topics, rules);
+        rules.types().begin(query);
         List<Column> result = names.query(query, List.of(), Map.of());
-        if (rules.isLive())
-            result.forEach(column -> names.padded.leaveUnpadded(column.jsonb().sources()));
+        names.padded.finish(query, result, rules.isLive());
         names.arrays.checkSubscripts();
         if (!rules.isLegacy()) QuotedLiterals.checkCounts(query);
         return new Findings(
                 names.hasDivision,
+                names.arithmetic.needsTypes() || names.quoted.hasLongTime(),
                 names.arithmetic.mayBeBinary(),
                 names.arithmetic.hasUntypedQuotient(),
                 names.quoted.mayRoundText(),
@@ -220,6 +237,7 @@ final class ColumnNames {
      * {@link QuotedLiterals#mayRoundText}, and the rewrites that must wait until the topics are replaced. */
     record Findings(
             boolean hasDivision,
+            boolean needsTypes,
             boolean mayBeBinary,
             boolean hasUntypedQuotient,
             boolean mayRoundText,
@@ -241,11 +259,13 @@ final class ColumnNames {
                 jsonNumbers.contains(expression),
                 arithmetic.of(expression),
                 Optional.ofNullable(elements.get(expression)),
-                jsonb.valueOf(expression));
+                jsonb.valueOf(expression),
+                scales.of(expression));
     }
 
     private void assign(JsonNode expression, Column value) {
         arithmetic.set(expression, value.representation());
+        scales.set(expression, value.scales());
         if (value.isJsonNumber()) jsonNumbers.add(expression);
         value.element().ifPresent(element -> elements.put(expression, element));
     }
@@ -295,6 +315,7 @@ final class ColumnNames {
         if (!quoted.unify(values)) return column;
         Representation common = values.stream().map(arithmetic::of).reduce(Representation.UNTYPED, Representation::and);
         return new Column(column.table(), column.name(), column.column(), column.isJsonNumber(), common)
+                .withScales(column.scales())
                 .with(column.jsonb());
     }
 
@@ -311,6 +332,7 @@ final class ColumnNames {
         if (!rules.isLegacy()) stars.expand((ObjectNode) query);
         List<Column> result = new ArrayList<>();
         outerColumns.addResult(query, result);
+        origins.addGroups(query);
         List<List<Column>> scopes = within(from, within(result, outer));
         for (JsonNode item : query.path("select_list")) {
             if (!rules.isLegacy()) outerColumns.qualify(item, scopes);
@@ -429,6 +451,7 @@ final class ColumnNames {
                                         field.column(),
                                         field.isJsonNumber(),
                                         Representation.of(field))
+                                .withScales(NumericScales.of(field))
                                 .with(new Value(
                                         field.type().kind() == FieldType.Kind.JSONB ? Kind.JSONB : Kind.OTHER,
                                         List.of())));
@@ -499,7 +522,7 @@ final class ColumnNames {
                 JsonNode source = tableColumns.add(table, column.column());
                 types.addColumn(source, topics.containsKey(table) ? List.of() : List.of(table.path("function")));
                 assign(source, column);
-                quoted.addColumn(table, source);
+                integerSums.addColumn(table, topics.get(table), source);
                 jsonb.set(source, column.jsonb().kind());
                 return column.with(jsonb.valueOf(source));
             });
@@ -518,9 +541,21 @@ final class ColumnNames {
                     // PostgreSQL gives both the same name, and DuckDB does not.
                     if (column.column().isEmpty() && !rules.isLegacy()) throw JoinStars.unnamedColumns();
                     merged.add(column);
+                    if (!rules.isLegacy() && (needsConversion(column, other) || needsConversion(other, column)))
+                        throw new SqlFailure(
+                                        SqlState.FEATURE_NOT_SUPPORTED,
+                                        "USING and NATURAL cannot compare the two types of \"" + column.name() + "\"")
+                                .withHint("Write the condition with ON.");
                     clauses.match(other.jsonb().and(column.jsonb()));
                 }
         }
+    }
+
+    /** Whether {@link Reals} or {@link PaddedTexts} would rewrite a comparison of the columns. */
+    private boolean needsConversion(Column a, Column b) {
+        return (a.representation() == Representation.REAL && !b.representation().isLeftToDuckDb())
+                || (a.representation() == Representation.VARCHAR
+                        && padded.isChar(b.jsonb().sources()));
     }
 
     private void expression(JsonNode node, List<List<Column>> scopes, Map<String, List<Column>> ctes) {
@@ -535,9 +570,13 @@ final class ColumnNames {
             return;
         }
         // ARRAY(SELECT ...) takes its column in this way.
-        if ((Trees.is(node, "POSITIONAL_REFERENCE") || node.path("columns").asBoolean())
-                && !scopes.isEmpty()
-                && scopes.get(0).stream().anyMatch(Column::isJsonNumber)) arithmetic.loseTrack();
+        if ((Trees.is(node, "POSITIONAL_REFERENCE") || node.path("columns").asBoolean()) && !scopes.isEmpty())
+            for (Column each : scopes.get(0)) {
+                if (each.isJsonNumber()) arithmetic.loseTrack();
+                padded.leaveUnpadded(each.jsonb().sources());
+                if (each.representation().isNumeric())
+                    scales.set(node, NumericScales.union(scales.of(node), each.scales()));
+            }
         if (Trees.is(node, "LAMBDA")) {
             List<Column> parameters = Trees.all(node.path("lhs"), part -> Trees.is(part, "COLUMN_REF")).stream()
                     .map(parameter -> Column.unknown("", Trees.columnName(parameter)))
@@ -566,14 +605,18 @@ final class ColumnNames {
                     && node.path("children").size() == 1)
                 types.rewrite(expression, valueOf(node.at("/children/0"), ""));
             rows.rewriteTest(expression);
+            arithmetic.findOperandTypes(node, jsonNumbers);
             if (Trees.operands(node).stream().allMatch(operand -> jsonb.of(operand) == Kind.OTHER))
                 quoted.rewrite(node);
             padded.rewrite(node);
+            new Reals(duck, arithmetic).rewrite(node);
+            numbersAsText.rewrite(node);
+            integerSums.rewrite(expression);
             arrays.rewrite(node);
         }
         followArrays(node);
         followJsonb(expression, column, scopes);
-        if (!rules.isLegacy()) arithmetic.rewrite(expression);
+        if (!rules.isLegacy()) scales.follow(expression, arithmetic::rewrite);
         if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node))) {
             hasDivision = true;
             if (rules.keepsFractions()) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
@@ -587,6 +630,12 @@ final class ColumnNames {
         List<Column> fields = WholeRows.fields(node, scopes);
         if (!fields.isEmpty()) types.addColumn(node, List.of());
         if (!fields.isEmpty()) rows.rewriteRow(node, fields);
+        if (!fields.isEmpty())
+            scales.set(
+                    node,
+                    NumericScales.ofRow(fields.stream()
+                            .filter(field -> field.representation().mayHaveScale())
+                            .map(Column::scales)));
         for (Column field : fields) {
             padded.leaveUnpadded(field.jsonb().sources());
             if (field.jsonb().kind() != Kind.OTHER) jsonb.set(node, Kind.NESTED);

@@ -39,11 +39,13 @@ public final class DecimalSums {
                 duck.parseExpression((isNumeric ? "pg_decimal_operation(a, b, '/', " : "pg_decimal_mean(a, b, ")
                         + duck.inexactCounter() + ")");
         for (int i = 0; i < 2; i++) {
-            ObjectNode part = average.deepCopy().put("alias", "").put("function_name", i == 0 ? "sum" : "count");
+            ObjectNode part =
+                    ((ObjectNode) Trees.copy(average)).put("alias", "").put("function_name", i == 0 ? "sum" : "count");
             part.remove("qualified_name");
             mean.withArrayProperty("children").set(i, part);
         }
-        Trees.replace(average, mean);
+        mean.put("alias", average.path("alias").asText());
+        average.removeAll().setAll(mean);
         return (ObjectNode) average.at("/children/0");
     }
 

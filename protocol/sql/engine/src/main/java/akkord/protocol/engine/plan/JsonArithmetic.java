@@ -4,7 +4,9 @@ import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.topic.TopicTable;
+import akkord.protocol.sql.DeclaredColumn;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -29,10 +31,12 @@ public final class JsonArithmetic {
         JSON_EXACT,
         JSON_DECIMAL,
         JSON_DOUBLE,
-        /** A double that holds a quotient or an average which is numeric in PostgreSQL. */
+        /** A double that holds a quotient, an average, a part of a time or a very large or small literal, which are numeric in PostgreSQL. */
         QUOTIENT,
+        REAL,
         /** A text or a {@code json} value. */
         TEXT,
+        VARCHAR,
         /** A floating-point number in any case, such as a quotient of JSON numbers, or not known to be a number. */
         OTHER,
         /** Known to be a floating-point number in PostgreSQL too. */
@@ -43,7 +47,8 @@ public final class JsonArithmetic {
                 case INTEGER -> field.isInferred() ? JSON_EXACT : EXACT;
                 case DECIMAL -> field.isInferred() ? JSON_DECIMAL : NUMERIC;
                 case DOUBLE -> field.isInferred() ? JSON_DOUBLE : FLOAT;
-                case TEXT, JSON -> TEXT;
+                case TEXT, JSON ->
+                    field.declared().filter(DeclaredColumn::isVarchar).isPresent() ? VARCHAR : TEXT;
                 default -> OTHER;
             };
         }
@@ -53,11 +58,20 @@ public final class JsonArithmetic {
         }
 
         boolean isLeftToDuckDb() {
-            return this == TEXT || this == OTHER || this == FLOAT;
+            return compareTo(REAL) >= 0;
+        }
+
+        boolean isFloat() {
+            return this == REAL || this == FLOAT;
+        }
+
+        /** Whether the value may be or have a {@code numeric} value. */
+        boolean mayHaveScale() {
+            return isNumeric() || this == OTHER;
         }
 
         boolean isText() {
-            return this == TEXT || this == UNTYPED;
+            return this == TEXT || this == UNTYPED || this == VARCHAR;
         }
 
         boolean isNumeric() {
@@ -77,7 +91,7 @@ public final class JsonArithmetic {
     private static final String FRACTIONAL = "pg_decimal_fractional";
     private static final String DIGITS = "pg_decimal_digits";
     private static final String WIDENED = "pg_decimal_widened";
-    private static final String NEAREST_DOUBLE = "pg_decimal_double";
+    static final String NEAREST_DOUBLE = "pg_decimal_double";
 
     private static final Set<String> INTEGER_TYPES = Set.of("TINYINT", "SMALLINT", "INTEGER", "BIGINT", "HUGEINT");
     private static final Pattern OPERATIONS = Pattern.compile("[-+*%]|mod|round|trunc");
@@ -86,23 +100,36 @@ public final class JsonArithmetic {
     private static final Pattern COMPUTES =
             Pattern.compile(OPERATIONS.pattern() + "|//?|pg_whole|(list_|array_)?(sum|avg|product|aggr|aggregate)");
     private static final Pattern GIVES_INTEGER =
-            Pattern.compile("count|count_star|row_number|rank|dense_rank|sign|div|pg_int4");
+            Pattern.compile("count|count_star|row_number|rank|dense_rank|sign|div|pg_int4|pg_integer_addend");
     private static final Pattern GIVES_TEXT =
             Pattern.compile("(pg_|postgres_)?(json_(member|extract|unquoted|value).*|[lrb]?trim|lower|upper|left|right"
                     + "|substr.*|split_part.*|replace|regexp_(replace|extract)|concat.*|\\|\\|)");
-    private static final Pattern TYPED_BY_FIRST = Pattern.compile("abs|floor|ceil|ceiling|nullif|min|max|sum|lag|lead"
-            + "|first|last|(first|last|nth|any)_value|arg_(min|max)|(min|max)_by|pg_addend|pg_numeric|pg_whole");
+    private static final Pattern TYPED_BY_FIRST = Pattern.compile(
+            "abs|floor|ceil|ceiling|nullif|min|max|sum|lag|lead"
+                    + "|first|last|(first|last|nth|any)_value|arg_(min|max)|(min|max)_by|pg_addend|pg_numeric|pg_whole|pg_finite");
     private static final Pattern TAKES_DOUBLES =
             Pattern.compile("\\^|pow|power|sqrt|cbrt|exp|ln|log|log2|log10|a?(sin|cos|tan)|atan2|radians|degrees");
 
+    /** In PostgreSQL these are numeric for numeric arguments, and the statistics also for integers. */
+    private static final Pattern KEEPS_NUMERIC = Pattern.compile("\\^|pow|power|sqrt|exp|ln|log|log10");
+
+    private static final Pattern STATISTICS = Pattern.compile("stddev(_pop|_samp)?|variance|var_(pop|samp)");
+    private static final Pattern NEEDS_TYPES = Pattern.compile(
+            OPERATIONS + "|" + KEEPS_NUMERIC + "|" + STATISTICS
+                    + "|//?|div|avg|sum|abs|floor|ceil|ceiling|COMPARE_.*|nullif|CASE_EXPR|OPERATOR_COALESCE|greatest|least|list_value|ARRAY_CONSTRUCTOR");
+
     private final DuckSession duck;
+    private final OperandTypes types;
+    private final Map<JsonNode, JsonNode> boundTypes = new IdentityHashMap<>();
     private final Map<JsonNode, Representation> known = new IdentityHashMap<>();
     private boolean isBinary;
+    private boolean needsTypes;
     private boolean hasUntypedQuotient;
     private boolean hasLostTrack;
     private boolean computesWithUnknown;
 
-    JsonArithmetic(DuckSession duck) {
+    JsonArithmetic(DuckSession duck, OperandTypes types) {
+        this.types = types;
         this.duck = duck;
     }
 
@@ -133,6 +160,62 @@ public final class JsonArithmetic {
         known.put(node, representation);
     }
 
+    /** Gets the types that an expression's rewrites depend on. The type of a JSON number must not matter. */
+    void findOperandTypes(JsonNode expression, Set<JsonNode> jsonNumbers) {
+        String operation = Trees.operation(expression);
+        boolean isCastToDecimal = ImplicitRounding.isDecimal(expression.path("cast_type"));
+        if (!isCastToDecimal && !NEEDS_TYPES.matcher(operation).matches()) return;
+        for (JsonNode operand : isCastToDecimal ? List.of(castValue(expression)) : Trees.operands(expression)) {
+            if (jsonNumbers.contains(operand)) continue;
+            // A sum of bigints is a decimal.
+            if (of(operand) == Representation.EXACT
+                    && operation.matches("//?")
+                    && !types.of(operand, ImplicitRounding::isDecimal).isMissingNode()) {
+                boundTypes.put(operand, types.of(operand, ImplicitRounding::isDecimal));
+                set(operand, Representation.NUMERIC);
+            }
+            findType(operand);
+        }
+    }
+
+    void findType(JsonNode value) {
+        if (of(value) != Representation.OTHER) return;
+        JsonNode type = types.of(
+                value,
+                each -> isExact(Trees.typeName(each)) || Trees.typeName(each).equals("FLOAT"));
+        if (type.isMissingNode()) return;
+        boundTypes.put(value, type);
+        set(
+                value,
+                switch (Trees.typeName(type)) {
+                    case "DECIMAL" -> Representation.NUMERIC;
+                    case "FLOAT" -> Representation.REAL;
+                    default -> Representation.EXACT;
+                });
+    }
+
+    /** Returns the type that DuckDB has named for a value, or a missing node. */
+    JsonNode boundType(JsonNode value) {
+        return boundTypes.getOrDefault(value, MissingNode.getInstance());
+    }
+
+    /** Whether the query has a {@code numeric} or {@code real} value, beside which the types of other operands matter. */
+    boolean needsTypes() {
+        return needsTypes;
+    }
+
+    /** Returns the operand of a cast as it was written. */
+    static JsonNode castValue(JsonNode cast) {
+        JsonNode value = cast.path("child");
+        return Trees.functionName(value).equals("pg_count_rounded") ? value.at("/children/0") : value;
+    }
+
+    /** Whether the expression is a rewritten division or average of {@code numeric} values. */
+    static boolean isQuotient(JsonNode value) {
+        return Trees.functionName(value).equals(OPERATION)
+                && Trees.literal(value.at("/children/2")).orElse("").equals("/");
+    }
+
     /** Its operands must have been rewritten before. */
     void rewrite(ObjectNode expression) {
         known.putIfAbsent(expression, infer(expression));
@@ -144,7 +227,17 @@ public final class JsonArithmetic {
                 computesWithUnknown |= of(operand).isLeftToDuckDb();
         boolean isRemainder = Set.of("%", "mod").contains(function);
         if (of(expression) == Representation.JSON_DECIMAL) alignScales(alternatives(expression));
+        List<JsonNode> operands = Trees.operands(expression);
+        // DuckDB does not convert a long decimal to the nearest double.
+        if (NEEDS_TYPES.matcher(Trees.operation(expression)).matches()
+                && operands.stream()
+                        .map(this::of)
+                        .anyMatch(type ->
+                                type == Representation.FLOAT || (type.isDecimalInDouble() && function.isEmpty())))
+            operands.stream().filter(this::isDecimalLiteral).forEach(this::toDouble);
         if (Trees.is(expression, "CAST")) rewriteCast(expression);
+        else if (function.equals("sum") && of(expression) == Representation.REAL)
+            TreeDialect.wrap(duck, expression, "pg_float4");
         else if (Set.of("sum", "avg", "mean").contains(function)) rewriteAggregate(expression, function);
         else if (function.matches("//?|div") && expression.path("children").size() == 2)
             rewriteDivision(expression, function.equals("div"));
@@ -156,6 +249,8 @@ public final class JsonArithmetic {
                 && expression.path("children").size() == 1
                 && !Trees.any(expression, part -> Trees.functionName(part).equals("random")))
             TreeDialect.call(expression, "pg_round_float");
+        else if (function.matches("\\^|pow|power") && of(expression) == Representation.QUOTIENT && operands.size() == 2)
+            replaceCall(expression, duck.parseExpression(OPERATION + "(a, b, 'power', " + duck.inexactCounter() + ")"));
         else if (TAKES_DOUBLES.matcher(function).matches())
             expression.path("children").forEach(this::toDouble);
         else if ((of(expression).isDecimalInDouble() || (isRemainder && of(expression) == Representation.JSON_DECIMAL))
@@ -166,6 +261,11 @@ public final class JsonArithmetic {
                     expression,
                     duck.parseExpression(macro + "(a, b, '" + function + "', " + duck.inexactCounter() + ")"));
         }
+        needsTypes |= STATISTICS.matcher(function).matches()
+                || of(expression).isNumeric()
+                || of(expression) == Representation.REAL
+                || Trees.typeName(expression.at("/cast_type/type_info/child_type"))
+                        .matches("DECIMAL|FLOAT");
     }
 
     /** Gives a number a type with digits after the point, since DuckDB casts a text to the type of the number that it is compared with. */
@@ -185,7 +285,8 @@ public final class JsonArithmetic {
         // In PostgreSQL these functions turn an integer into a number whose quotient has a fraction.
         for (JsonNode operand : call.path("children"))
             if (of(operand) == Representation.EXACT
-                    && Trees.functionName(operand).matches("round|trunc|sign")) set(operand, Representation.NUMERIC);
+                    && Trees.functionName(operand).matches("round|trunc|sign|div|" + DIV))
+                set(operand, Representation.NUMERIC);
         Representation operands = of(call.at("/children/0")).and(of(call.at("/children/1")));
         if (operands == Representation.EXACT || operands.isLeftToDuckDb()) hasUntypedQuotient = true;
         else if (isDiv || operands.isNumeric()) {
@@ -210,13 +311,16 @@ public final class JsonArithmetic {
         if (addends.isLeftToDuckDb() || call.path("children").size() != 1) return;
         // The call is copied, which would hide a subquery's tables from the planner, and draw random numbers twice.
         if (Trees.any(
-                call, part -> Trees.isQuery(part) || Trees.functionName(part).matches("random|.*uuid.*"))) {
-            hasUntypedQuotient |= isAverage && isNumeric;
+                call,
+                part -> (Trees.isQuery(part) && (!isNumeric || addends.isDecimalInDouble()))
+                        || Trees.functionName(part).matches("random|.*uuid.*"))) {
+            if (isAverage && isNumeric) set(call, Representation.QUOTIENT);
             isBinary |= addends.isDecimalInDouble() || (addends == Representation.JSON_DECIMAL && isAverage);
             return;
         }
         ObjectNode sum = isAverage ? DecimalSums.rewriteAverage(duck, call, isNumeric) : call;
         if (isAverage && isNumeric) set(call, Representation.QUOTIENT);
+        if (isAverage) set(call.at("/children/1"), Representation.EXACT);
         if (addends.isDecimalInDouble()) DecimalSums.rewriteSum(duck, sum);
     }
 
@@ -249,6 +353,16 @@ public final class JsonArithmetic {
         ObjectNode value = cast.withObjectProperty("child");
         String type = cast.at("/cast_type/id").asText();
         if (type.equals("DOUBLE")) toDouble(value);
+        else if (type.equals("FLOAT")
+                && (of(value) == Representation.NUMERIC || of(value) == Representation.JSON_DECIMAL))
+            TreeDialect.wrap(duck, value, DIGITS);
+        // PostgreSQL keeps only the digits that a floating-point type always holds.
+        else if (type.equals("DECIMAL") && of(castValue(cast)).isFloat())
+            TreeDialect.wrap(
+                    duck,
+                    (ObjectNode) castValue(cast),
+                    "pg_significant_digits",
+                    of(castValue(cast)) == Representation.REAL ? "'%.6g'" : "'%.15g'");
         else if (of(value).isDecimalInDouble() && isExact(type))
             TreeDialect.wrap(duck, value, type.equals("DECIMAL") ? DIGITS : WHOLE);
     }
@@ -273,12 +387,30 @@ public final class JsonArithmetic {
 
     /** The last digit of DuckDB's own conversion depends on the decimal's scale. */
     private void toDouble(JsonNode value) {
-        if (of(value) == Representation.JSON_DECIMAL) TreeDialect.wrap(duck, (ObjectNode) value, NEAREST_DOUBLE);
+        if (of(value) == Representation.JSON_DECIMAL || isDecimalLiteral(value))
+            TreeDialect.wrap(duck, (ObjectNode) value, NEAREST_DOUBLE);
+    }
+
+    private boolean isDecimalLiteral(JsonNode value) {
+        return of(value) == Representation.NUMERIC
+                && !Trees.any(
+                        value,
+                        part -> part.has("class") && !Trees.operation(part).matches("VALUE_CONSTANT|OPERATOR_CAST|-"));
     }
 
     private Representation infer(JsonNode node) {
         String function = Trees.functionName(node);
+        if (node.at("/cast_type/id").asText().equals("FLOAT")
+                || (function.matches("//?")
+                        && of(node.at("/children/0")).and(of(node.at("/children/1"))) == Representation.REAL))
+            return Representation.REAL;
         if (isFloat(node)) return Representation.FLOAT;
+        if (node.at("/value/type/id").asText().equals("DOUBLE")
+                || isNumericFunction(node)
+                || (Trees.functionName(node.at("/children/0")).equals("date_part")
+                        && node.at("/children/0").has(Trees.TYPE_NOTE))) return Representation.QUOTIENT;
+        if (node.path(Trees.TYPE_NOTE).asText().equals("varchar")
+                && !node.at("/cast_type/type_info").has("child_type")) return Representation.VARCHAR;
         if (ImplicitRounding.isDecimal(node.path("cast_type")) || ImplicitRounding.isDecimal(node.at("/value/type")))
             return Representation.NUMERIC;
         if (isExact(node.at("/cast_type/id").asText())
@@ -292,15 +424,29 @@ public final class JsonArithmetic {
         if (node.path("subquery_type").asText().equals("SCALAR")) return of(node.at("/subquery/node"));
         if (TYPED_BY_FIRST.matcher(function).matches()) return of(node.at("/children/0"));
         List<JsonNode> operands = alternatives(node);
+        // Among texts, the first that is no literal decides.
+        if (operands.stream()
+                        .filter(each -> !Trees.is(each, "CONSTANT"))
+                        .limit(1)
+                        .anyMatch(each -> of(each) == Representation.TEXT)
+                && operands.stream().allMatch(each -> of(each).isText())) return Representation.TEXT;
         if (OPERATIONS.matcher(function).matches()) node.path("children").forEach(operands::add);
         return operands.stream().map(this::of).reduce(Representation::and).orElse(Representation.OTHER);
     }
 
+    private boolean isNumericFunction(JsonNode call) {
+        boolean isStatistic = STATISTICS.matcher(Trees.functionName(call)).matches();
+        if (!isStatistic && !KEEPS_NUMERIC.matcher(Trees.functionName(call)).matches()) return false;
+        Representation common =
+                Trees.operands(call).stream().map(this::of).reduce(Representation.UNTYPED, Representation::and);
+        return common.isNumeric() || (isStatistic && common == Representation.EXACT);
+    }
+
     private boolean isFloat(JsonNode node) {
         String function = Trees.functionName(node);
-        if (Set.of("DOUBLE", "FLOAT").contains(node.at("/cast_type/id").asText()) || function.endsWith("ile_cont"))
-            return true;
-        return of(node.at("/children/0")).and(of(node.at("/children/1"))) == Representation.FLOAT
+        if (node.at("/cast_type/id").asText().equals("DOUBLE") || function.endsWith("ile_cont")) return true;
+        return (of(node.at("/children/0")).isFloat()
+                        || of(node.at("/children/1")).isFloat())
                 && (function.matches("//?|avg")
                         || TAKES_DOUBLES.matcher(function).matches());
     }

@@ -124,7 +124,7 @@ public record KeyLookup(String sql, List<DuckSession.Column> columns, RowSource 
             return Set.of("", "int2", "int4", "int8").contains(value.getType())
                     && INTEGER.matcher(value.getText()).matches();
         return columnType.equals("VARCHAR")
-                && Set.of("", "text").contains(value.getType())
+                && Set.of("", "text", "varchar").contains(value.getType())
                 && value.hasText()
                 && !value.getText().startsWith("\\x");
     }

@@ -9,8 +9,8 @@ import java.util.Set;
 /** Bounds the time to plan nested casts. Their macros repeat their argument, so each level would multiply the expression. */
 final class NestedMacros {
     /** For each, setup.sql has a variant that names its argument once, and is slower for each row. */
-    private static final Set<String> REPEATING =
-            Set.of(TreeDialect.TEXT, TreeDialect.OUTPUT, "pg_whole", "pg_year_first", "pg_timestamp_text");
+    private static final Set<String> REPEATING = Set.of(
+            TreeDialect.TEXT, TreeDialect.OUTPUT, "pg_whole", "pg_year_first", "pg_timestamp_text", "pg_rounded_text");
 
     private static final int LEVELS_MAX = 2;
 

@@ -34,7 +34,6 @@ import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,9 +59,6 @@ public final class Planner {
     private final Set<String> quotedNames = new HashSet<>();
 
     private final Set<String> bareNames = new HashSet<>();
-    /** The notices about differences from PostgreSQL that the rewrites have found. */
-    private final Set<String> differences = new LinkedHashSet<>();
-
     private final Multiset<String> lateralAliases = HashMultiset.create();
     private final Map<JsonNode, List<DuckSession.Column>> catalogColumns = new IdentityHashMap<>();
     /** About the query that was last resolved. */
@@ -78,21 +74,20 @@ public final class Planner {
     private boolean mayBeBinary;
     private boolean roundsDecimals;
     private boolean mayDivideDecimals;
-    private boolean dividesAsDoubles;
+    private boolean needsTypes;
+    private OperandTypes operandTypes;
 
     public Planner(DuckSession duck, Topics topics, RunStatement statement, EngineSetup setup) {
         this.duck = duck;
         this.topics = topics;
+        operandTypes = new OperandTypes(duck);
         request = statement.getRequest();
         catalog = new Catalog(duck, topics, statement.getUser(), this::viewColumns);
         views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint());
         definedView = statement.getDefinesView();
         isLive = statement.hasLive();
-        isLegacy = statement.hasTarget()
-                ? statement.getTarget().getKeepsOldResults()
-                        || statement.getTarget().getHasLegacyDialect()
-                : setup.getLegacyDialect();
-        dialect = new TreeDialect(duck, statement.getUser(), setup.getVersion(), isLegacy, differences::add);
+        isLegacy = topics.setup().getLegacyDialect();
+        dialect = new TreeDialect(duck, statement.getUser(), setup.getVersion(), isLegacy);
         errors = new ErrorDialect(request.getStatement());
     }
 
@@ -115,14 +110,11 @@ public final class Planner {
     }
 
     private List<DuckSession.Column> viewColumns(TopicSnapshot view) {
-        Set<String> ownDifferences = Set.copyOf(differences);
         try {
             ObjectNode query = views.expand(parseView(view.view()), view.name());
             return withRetries(() -> bind(query.deepCopy(), true)).columns();
         } catch (DuckSession.Failed failed) {
             throw explain(failed);
-        } finally {
-            differences.retainAll(ownDifferences);
         }
     }
 
@@ -156,7 +148,7 @@ public final class Planner {
         ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid, isLegacy));
         dialect.selectFromScalars(query);
         Admission.check(query);
-        if (!isLegacy) RareForms.check(select.getStatement(), differences::add);
+        if (!isLegacy) RareForms.check(select.getStatement());
         for (Token token : Lexer.tokens(select.getStatement()))
             if (token.isName()) (token.kind() == Token.Kind.QUOTED_NAME ? quotedNames : bareNames).add(token.name());
         if (!isLegacy) TypeNames.check(select.getStatement());
@@ -175,7 +167,7 @@ public final class Planner {
         while (true) {
             needsWideJsonEach = hasTriedWide;
             try {
-                return bind.get();
+                return withOperandTypes(bind);
             } catch (DuckSession.Failed failed) {
                 Optional<String> missing = ErrorDialect.missingColumn(failed);
                 if (missing.isEmpty() && hasDivision && !needsIntegers) needsIntegers = true;
@@ -186,6 +178,19 @@ public final class Planner {
                     hasTriedWide = true;
                 }
             }
+        }
+    }
+
+    /** Binds a query, and once more if DuckDB has named the types of operands. The catalogue binds its views meanwhile. */
+    private <T> T withOperandTypes(Supplier<T> bind) {
+        OperandTypes outer = operandTypes;
+        operandTypes = new OperandTypes(duck);
+        try {
+            return bind.get();
+        } catch (OperandTypes.Found found) {
+            return bind.get();
+        } finally {
+            operandTypes = outer;
         }
     }
 
@@ -216,21 +221,22 @@ public final class Planner {
                         isLive,
                         isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames),
                         lateralAliases,
-                        catalogColumns),
-                differences::add);
+                        catalogColumns,
+                        operandTypes));
         NestedMacros.limit(query);
         mayMisreadLiterals = !isLegacy && Trees.any(query, QuotedLiterals::needsCheck);
         resolved = Optional.of(found);
         mayRoundText = found.mayRoundText();
         hasDivision = found.hasDivision();
         mayBeBinary = found.mayBeBinary();
+        needsTypes = found.needsTypes();
         hasDecimals = Trees.any(query, ImplicitRounding::isDecimal)
                 || tables.values().stream()
                         .flatMap(table -> table.fields().stream())
                         .anyMatch(field -> field.type().kind() == FieldType.Kind.DECIMAL);
         // A sum of bigints is a decimal.
         mayDivideDecimals = found.hasUntypedQuotient()
-                && (hasDecimals
+                && (needsTypes
                         || Trees.any(query, node -> Trees.functionName(node).matches("sum|avg")));
         return found;
     }
@@ -247,21 +253,21 @@ public final class Planner {
         JsonNode plan = hasDecimals || mayDivideDecimals || mayMisreadLiterals || mayRoundText
                 ? ImplicitRounding.plan(duck, sql)
                 : Trees.object();
+        boolean roundsText = mayRoundText && QuotedLiterals.roundsText(plan);
+        if ((needsTypes || mayDivideDecimals || roundsText)
+                && !operandTypes.find()
+                && (roundsText || (mayDivideDecimals && ImplicitRounding.dividesAsDoubles(plan))))
+            throw new SqlFailure(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "the type of an operand of a division, an average or a comparison is not known; cast the operands to numeric or float8");
         if (mayMisreadLiterals) QuotedLiterals.check(plan);
-        if (mayRoundText && QuotedLiterals.roundsText(plan))
-            differences.add(
-                    "a text is compared with an integer, which PostgreSQL refuses, and its fraction is rounded; cast the text to numeric");
         roundsDecimals = hasDecimals && ImplicitRounding.isIn(plan);
-        dividesAsDoubles = mayDivideDecimals && ImplicitRounding.dividesAsDoubles(plan);
         return columns;
     }
 
     /** Returns the warnings about how the statement has read its topics so far. */
     public List<SqlNotice> notices() {
         List<SqlNotice> notices = new ArrayList<>(topics.notices());
-        differences.forEach(message ->
-                notices.add(SqlNotice.newBuilder().setMessage(message).build()));
-
         if (hasLookalikes(request.getStatement()))
             notices.add(SqlNotice.newBuilder()
                     .setMessage(
@@ -276,11 +282,6 @@ public final class Planner {
             notices.add(SqlNotice.newBuilder()
                     .setMessage(
                             "the statement may compute with JSON numbers in their column's type, and lose digits; cast the fields to numeric to keep them, or to float8 to accept the rounding")
-                    .build());
-        if (dividesAsDoubles && !mayBeBinary)
-            notices.add(SqlNotice.newBuilder()
-                    .setMessage(
-                            "the statement computes a numeric quotient or average in double precision, and may lose digits; cast the operands to numeric to compute with decimals, or to float8 to accept the rounding")
                     .build());
         if (roundsDecimals)
             notices.add(SqlNotice.newBuilder()

@@ -2,17 +2,16 @@ package akkord.protocol.engine.plan;
 
 import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.TimeText;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.plan.JsonArithmetic.Representation;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Sets;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -30,21 +29,16 @@ final class QuotedLiterals {
 
     private final DuckSession duck;
     private final JsonArithmetic arithmetic;
-    private final Origins origins;
 
-    /** The columns of table functions that may be integers. */
-    private final Set<JsonNode> generated = Sets.newIdentityHashSet();
+    private final OperandTypes types;
 
+    private boolean hasLongTime;
     private boolean mayRoundText;
 
-    QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic, Origins origins) {
+    QuotedLiterals(DuckSession duck, JsonArithmetic arithmetic, OperandTypes types) {
+        this.types = types;
         this.duck = duck;
         this.arithmetic = arithmetic;
-        this.origins = origins;
-    }
-
-    void addColumn(JsonNode table, JsonNode column) {
-        if (Trees.functionName(table.path("function")).matches("generate_series|range|unnest")) generated.add(column);
     }
 
     /** Its operands must have been rewritten before. */
@@ -52,20 +46,27 @@ final class QuotedLiterals {
         String operation = Trees.operation(expression);
         if (!HAS_COMMON_TYPE.matcher(operation).matches()) return;
         List<JsonNode> operands = Trees.operands(expression);
-        unquote(operands, operands.stream().filter(QuotedLiterals::hasFraction).toList());
+        // Beside a real, DuckDB reads a quoted number as PostgreSQL does.
+        if (operands.stream().noneMatch(operand -> arithmetic.of(operand) == Representation.REAL))
+            unquote(
+                    operands,
+                    operands.stream().filter(QuotedLiterals::hasFraction).toList());
         // PostgreSQL does not compare a text column with a number, but 0.3.0 did.
         if (operation.startsWith("COMPARE_")
                 && operands.stream()
                         .anyMatch(operand -> !Trees.is(operand, "CONSTANT")
                                 && arithmetic.of(operand).isText())) operands.forEach(arithmetic::allowFraction);
-        if (operation.startsWith("COMPARE_") && !generated.isEmpty()) refuseFractions(operands);
+        if (operation.equals("nullif") && operands.size() == 2) keepFraction(operands.get(0), operands.get(1));
+        if (operands.stream().anyMatch(QuotedLiterals::isLongTime)) {
+            hasLongTime = true;
+            if (operands.stream().anyMatch(operand -> !types.of(operand, QuotedLiterals::isTime)
+                    .isMissingNode())) operands.forEach(TreeDialect::roundTime);
+        }
         mayRoundText |= (operation.startsWith("COMPARE_") || operation.equals("nullif"))
                 && operands.stream()
                         .anyMatch(operand -> !Trees.is(operand, "CONSTANT")
                                 && arithmetic.of(operand).isText())
-                && operands.stream()
-                        .map(arithmetic::of)
-                        .anyMatch(type -> !type.isText() && type != Representation.UNTYPED);
+                && operands.stream().map(arithmetic::of).anyMatch(type -> type == Representation.OTHER);
     }
 
     /** Whether a text is compared with a value that may be an integer. {@link #roundsText} then decides. */
@@ -84,23 +85,34 @@ final class QuotedLiterals {
         return false;
     }
 
-    /** Fails a text with a fraction beside an integer from a table function, whose type only DuckDB knows. */
-    private void refuseFractions(List<JsonNode> operands) {
-        JsonNode number = operands.stream()
-                .filter(operand -> arithmetic.of(operand) == Representation.OTHER
-                        && origins.of(List.copyOf(Trees.all(operand, part -> Trees.is(part, "COLUMN_REF")))).stream()
-                                .anyMatch(generated::contains))
-                .findFirst()
-                .orElse(null);
-        if (number == null
-                || operands.stream()
-                        .anyMatch(operand ->
-                                Trees.any(operand, part -> Trees.is(part, "PARAMETER") || Trees.isQuery(part)))) return;
-        for (JsonNode text : operands)
-            if (!Trees.is(text, "CONSTANT") && arithmetic.of(text).isText()) {
-                TreeDialect.wrap(duck, (ObjectNode) text, "pg_whole_beside");
-                text.withArrayProperty("children").add(Trees.copy(number));
-            }
+    /** Keeps the fraction of a text in {@code nullif}, whose result has the type of its first argument. */
+    private void keepFraction(JsonNode first, JsonNode second) {
+        if (isComputedText(first)) arithmetic.allowFraction(second);
+        else if (isComputedText(second)
+                && !arithmetic.of(first).isLeftToDuckDb()
+                && !arithmetic.of(first).isText()) TreeDialect.wrap(duck, (ObjectNode) second, "pg_text_as_decimal");
+    }
+
+    private boolean isComputedText(JsonNode value) {
+        return !Trees.is(value, "CONSTANT") && arithmetic.of(value).isText();
+    }
+
+    /** Whether a quoted literal must be rounded if the value beside it is a time. */
+    boolean hasLongTime() {
+        return hasLongTime;
+    }
+
+    private static boolean isLongTime(JsonNode node) {
+        String text = node.path("value").path("value").asText();
+        return Trees.isString(node) && !TimeText.rounded(text).equals(text);
+    }
+
+    private static boolean lacksYear(JsonNode node) {
+        return Trees.isString(node) && node.at("/value/value").asText().matches("(?s)\\s*\\d\\d?[-/ ]\\d.*");
+    }
+
+    private static boolean isTime(JsonNode type) {
+        return TreeDialect.ROUNDED_TIMES.matcher(Trees.typeName(type)).matches();
     }
 
     /** Makes numbers of the quoted numbers in a column of a set operation or of VALUES, if the column has a number. Returns whether it did. */
@@ -156,6 +168,16 @@ final class QuotedLiterals {
                 throw new SqlFailure(
                         SqlState.INVALID_TEXT_REPRESENTATION,
                         "a quoted array with a fraction stands beside an array of integers; write ARRAY[1.5]");
+            if (ImplicitRounding.isImplicit(cast)
+                    && cast.at("/return_type/id").asText().matches("DATE|TIMESTAMP.*")
+                    && lacksYear(cast.at("/children/0")))
+                throw new SqlFailure(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "a date must begin with its four-digit year; write '2026-01-31'");
+            if (isTime(cast.path("return_type")) && isLongTime(cast.at("/children/0")))
+                throw new SqlFailure(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "a time with more than six digits after the point needs a cast here; write '...'::timestamptz");
             if (cast.at("/return_type/id").asText().equals("BLOB") && isHexadecimal(cast.at("/children/0")))
                 throw new SqlFailure(
                         SqlState.FEATURE_NOT_SUPPORTED,
@@ -165,7 +187,11 @@ final class QuotedLiterals {
 
     /** Whether the node is a literal that {@link #check} may refuse. */
     static boolean needsCheck(JsonNode node) {
-        return hasFraction(node) || isHexadecimal(node) || isListWithFraction(node);
+        return hasFraction(node)
+                || isLongTime(node)
+                || lacksYear(node)
+                || isHexadecimal(node)
+                || isListWithFraction(node);
     }
 
     private static boolean isListWithFraction(JsonNode node) {

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.topic;
 
+import akkord.protocol.engine.duckdb.TimeText;
 import akkord.protocol.grpc.engine.FieldSummaryOrBuilder;
 import akkord.protocol.sql.DeclaredColumn;
 import java.time.format.DateTimeFormatter;
@@ -16,11 +17,13 @@ import org.duckdb.DuckDBColumnType;
  * The type of a field's column.
  *
  * @param sql as DuckDB names it
- * @param scale the digits after the point, for a decimal
+ * @param scale the digits after the point, for a decimal or a time
  */
 public record FieldType(Kind kind, String sql, int scale) {
 
     static final int DECIMAL_DIGITS_MAX = 38;
+    /** The scale of a time whose digits beyond microseconds are cut, as in the legacy dialect. */
+    static final int CUT = Integer.MAX_VALUE;
 
     static final FieldType BOOLEAN = new FieldType(Kind.BOOLEAN, "BOOLEAN", 0);
     static final FieldType BIGINT = new FieldType(Kind.INTEGER, "BIGINT", 0);
@@ -82,6 +85,7 @@ public record FieldType(Kind kind, String sql, int scale) {
     }
 
     static FieldType of(DeclaredColumn column) {
+        int precision = Math.min(TimeText.PRECISION, column.precision().orElse(TimeText.PRECISION));
         return switch (column.type()) {
             case BOOL -> BOOLEAN;
             case INT2, INT4, INT8 -> BIGINT;
@@ -90,8 +94,8 @@ public record FieldType(Kind kind, String sql, int scale) {
             case JSON -> JSON;
             case JSONB -> JSONB;
             case BYTEA -> formatted("BLOB");
-            case TIMESTAMPTZ -> formatted("TIMESTAMP WITH TIME ZONE");
-            case UUID, DATE, TIME, TIMESTAMP -> formatted(column.type().name());
+            case TIMESTAMPTZ -> formatted("TIMESTAMP WITH TIME ZONE").withPrecision(precision);
+            case UUID, DATE, TIME, TIMESTAMP -> formatted(column.type().name()).withPrecision(precision);
             case TEXT, INTERVAL, RECORD -> TEXT;
         };
     }
@@ -107,7 +111,21 @@ public record FieldType(Kind kind, String sql, int scale) {
     }
 
     private static FieldType formatted(String sql) {
-        return new FieldType(Kind.FORMATTED, sql, 0);
+        return new FieldType(Kind.FORMATTED, sql, 0).withPrecision(TimeText.PRECISION);
+    }
+
+    /** Returns this type unless it is a time. */
+    FieldType withPrecision(int digits) {
+        return isTime() ? new FieldType(kind, sql, digits) : this;
+    }
+
+    private boolean isTime() {
+        return sql.startsWith("TIME");
+    }
+
+    /** Returns the text that DuckDB gets for a well-formed value. */
+    String rounded(String text) {
+        return isTime() && scale != CUT ? TimeText.roundedField(text) : text;
     }
 
     /** For {@link Kind#FORMATTED}. JSON Schema's formats and Avro's UUIDs are only annotations, so a value may be any string. */
@@ -134,6 +152,7 @@ public record FieldType(Kind kind, String sql, int scale) {
     String expression(String source) {
         if (kind == Kind.JSONB) return "pg_jsonb(" + source + ")";
         if (sql.equals("BLOB")) return "from_base64(" + source + ")";
-        return (kind == Kind.FORMATTED ? "TRY_CAST(" : "CAST(") + source + " AS " + sql + ")";
+        String cast = (kind == Kind.FORMATTED ? "TRY_CAST(" : "CAST(") + source + " AS " + sql + ")";
+        return isTime() ? TimeText.withPrecision(cast, sql.replace(" WITH TIME ZONE", "TZ"), scale) : cast;
     }
 }

@@ -67,7 +67,7 @@ final class FieldVector {
             case FORMATTED ->
                 token == JsonToken.VALUE_STRING
                         && type.isWellFormed(value.getText())
-                        && set(row, value.getText().getBytes(UTF_8));
+                        && set(row, type.rounded(value.getText()).getBytes(UTF_8));
             case DECIMAL -> token.isNumeric() && setDecimal(row, value);
             case TEXT -> {
                 set(

@@ -161,7 +161,7 @@ public final class TopicSnapshot {
 
     /** Only the {@link RecordColumn}s, for which no record is read. */
     public TopicTable withoutFields() {
-        return TopicTable.of(name(), List.of(), true);
+        return TopicTable.of(name(), List.of(), true, false);
     }
 
     private boolean usesSchema() {
@@ -268,7 +268,7 @@ public final class TopicSnapshot {
                     .limit(setup.getColumnsMax())
                     .forEach(field -> fields.put(field.name(), FieldSurvey.summary(field)));
         survey.summaries().forEach(field -> fields.putIfAbsent(field.getName(), field));
-        return TopicTable.of(name(), List.copyOf(fields.values()), survey.hasEncodedKeys());
+        return TopicTable.of(name(), List.copyOf(fields.values()), survey.hasEncodedKeys(), setup.getLegacyDialect());
     }
 
     /** For records beyond this snapshot. */

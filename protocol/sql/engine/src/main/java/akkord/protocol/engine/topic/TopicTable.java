@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
@@ -24,7 +25,8 @@ public record TopicTable(String topic, List<Field> fields, boolean decodesKeys, 
             Set.of("", "__time", "__start", "__end", "__step", "__begins", "__row", "__key", "__session");
 
     /** @param column differs from the name if another column has that name in any case, since DuckDB ignores case */
-    public record Field(String name, String column, FieldType type, boolean isInferred) {
+    public record Field(
+            String name, String column, FieldType type, boolean isInferred, Optional<DeclaredColumn> declared) {
         /** A number that no schema or declaration types. It means the same whether its column holds integers or fractions. */
         public boolean isJsonNumber() {
             return isInferred
@@ -33,15 +35,16 @@ public record TopicTable(String topic, List<Field> fields, boolean decodesKeys, 
         }
     }
 
-    static TopicTable of(String topic, List<FieldSummary> summaries, boolean decodesKeys) {
+    static TopicTable of(String topic, List<FieldSummary> summaries, boolean decodesKeys, boolean cutsTimes) {
         Set<String> taken = reserved();
         List<Field> fields = new ArrayList<>();
         for (FieldSummary summary : summaries)
             fields.add(new Field(
                     summary.getName(),
                     column(summary.getName(), taken),
-                    FieldType.of(summary),
-                    !summary.getHasSchema()));
+                    cutsTimes ? FieldType.of(summary).withPrecision(FieldType.CUT) : FieldType.of(summary),
+                    !summary.getHasSchema(),
+                    Optional.empty()));
         return new TopicTable(topic, fields, decodesKeys, false);
     }
 
@@ -49,7 +52,12 @@ public record TopicTable(String topic, List<Field> fields, boolean decodesKeys, 
         Set<String> taken = reserved();
         List<Field> fields = new ArrayList<>();
         for (DeclaredColumn declared : columns)
-            fields.add(new Field(declared.name(), column(declared.name(), taken), FieldType.of(declared), false));
+            fields.add(new Field(
+                    declared.name(),
+                    column(declared.name(), taken),
+                    FieldType.of(declared),
+                    false,
+                    Optional.of(declared)));
         return new TopicTable(topic, fields, true, true);
     }
 

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.iceberg.columns;
 
+import akkord.protocol.engine.duckdb.TimeText;
 import java.math.BigDecimal;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
@@ -24,7 +25,7 @@ final class Scalars {
         try {
             (type == ColumnType.DATE ? DateTimeFormatter.ISO_LOCAL_DATE : DateTimeFormatter.ISO_DATE_TIME)
                     .parse(text.replace(' ', 'T'));
-            return text;
+            return TimeText.roundedField(text);
         } catch (DateTimeParseException noSuchTime) {
             return null;
         }

@@ -11,6 +11,7 @@ import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import akkord.protocol.sql.Token;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ final class Prepared {
 
     /** By parameter. */
     final List<Integer> oids = new ArrayList<>();
+
+    /** The parameters that the client has left untyped, and that were described as {@code text}. */
+    private final BitSet inferredTexts = new BitSet();
 
     /** The columns that the client was last told, and on which it relies if it does not ask again. */
     @Nullable
@@ -56,8 +60,11 @@ final class Prepared {
     /** Takes over the types that the engine has inferred, since the client will encode its values by them. */
     void infer(List<String> types) {
         for (int i = 0; i < oids.size(); i++)
-            if (TypeOids.name(oids.get(i)).isEmpty())
-                oids.set(i, TypeOids.oid(i < types.size() ? types.get(i) : "text"));
+            if (TypeOids.name(oids.get(i)).isEmpty()) {
+                String type = i < types.size() ? types.get(i) : "text";
+                oids.set(i, TypeOids.oid(type));
+                inferredTexts.set(i, type.equals("text"));
+            }
     }
 
     /** Reads the parameters of the message Bind. */
@@ -73,7 +80,9 @@ final class Prepared {
         List<SqlParameter> parameters = new ArrayList<>();
         long chars = 0;
         for (int i = 0; i < count; i++) {
-            SqlParameter.Builder parameter = SqlParameter.newBuilder().setType(TypeOids.name(oids.get(i)));
+            // Beside a char(n), an untyped parameter is compared as a varchar is.
+            SqlParameter.Builder parameter = SqlParameter.newBuilder()
+                    .setType(inferredTexts.get(i) ? "varchar" : TypeOids.parameterName(oids.get(i)));
             byte[] value = bind.value();
             if (value != null)
                 parameter.setText(formats.isBinary(i) ? BinaryValues.read(oids.get(i), value) : Request.utf8(value));

@@ -33,6 +33,16 @@ public final class TypeOids {
         return name;
     }
 
+    /** As {@link #name}, but tells apart the types of text whose trailing spaces may not count. */
+    public static String parameterName(int oid) {
+        return switch (oid) {
+            case 1042 -> "bpchar";
+            case 1043 -> "varchar";
+            case 1014, 1015 -> "varchar[]";
+            default -> name(oid);
+        };
+    }
+
     static SqlType element(String type) {
         return SqlType.innermostOf(type);
     }

@@ -1,0 +1,310 @@
+package akkord.protocol.engine.plan;
+
+import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.NumericText;
+import akkord.protocol.engine.duckdb.ResultType;
+import akkord.protocol.engine.duckdb.Trees;
+import akkord.protocol.engine.plan.JsonArithmetic.Representation;
+import akkord.protocol.engine.topic.FieldType;
+import akkord.protocol.engine.topic.TopicTable;
+import akkord.protocol.sql.Lexer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
+import java.math.BigDecimal;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Follows the scale of {@code numeric} values, which belongs to each value in PostgreSQL and to the type in DuckDB. Every expression has the
+ * candidates of {@link NumericText}. Within one SELECT, many also have a formula that computes the scale of each value.
+ */
+final class NumericScales {
+    static final Set<String> UNKNOWN = fixed(NumericText.UNKNOWN);
+    private static final Set<String> SHORTEST = Set.of(NumericText.SHORTEST);
+    private static final int LITERALS_MAX = 64;
+
+    private final DuckSession duck;
+    private final JsonArithmetic arithmetic;
+    private final Origins origins;
+    private final OperandTypes types;
+    private final Map<JsonNode, Set<String>> candidates = new IdentityHashMap<>();
+    private final Map<JsonNode, Supplier<ObjectNode>> formulas = new IdentityHashMap<>();
+
+    NumericScales(DuckSession duck, JsonArithmetic arithmetic, Origins origins, OperandTypes types) {
+        this.duck = duck;
+        this.arithmetic = arithmetic;
+        this.origins = origins;
+        this.types = types;
+    }
+
+    static Set<String> of(TopicTable.Field field) {
+        if (field.type().kind() != FieldType.Kind.DECIMAL) return Set.of();
+        return field.declared().filter(column -> column.precision().isEmpty()).isPresent()
+                ? SHORTEST
+                : fixed(field.type().scale());
+    }
+
+    /** Returns the candidates; none for NULL and for a value that is not known to have numbers. */
+    Set<String> of(JsonNode value) {
+        if (Trees.is(value, "CONSTANT") && !Trees.isString(value)) return ofConstant(value);
+        Set<String> found = candidates.getOrDefault(value, Set.of());
+        return switch (arithmetic.of(value)) {
+            case JSON_EXACT, JSON_DECIMAL, JSON_DOUBLE, REAL, FLOAT -> SHORTEST;
+            case EXACT ->
+                found.isEmpty() || found.containsAll(UNKNOWN) || found.containsAll(SHORTEST) ? fixed(0) : found;
+            case NUMERIC, QUOTIENT -> found.isEmpty() ? ofType(value) : found;
+            case UNTYPED -> Trees.isString(value) ? ofConstant(value) : found;
+            case TEXT, VARCHAR -> UNKNOWN;
+            case OTHER -> found;
+        };
+    }
+
+    /** Takes DuckDB's scale for a value that has passed through a row, a lambda or a function that PostgreSQL lacks. */
+    private Set<String> ofType(JsonNode value) {
+        int scale = arithmetic.boundType(value).at("/type_info/scale").asInt();
+        return arithmetic.boundType(value).isMissingNode() || scale >= ResultType.BARE_NUMERIC_SCALE
+                ? UNKNOWN
+                : fixed(scale);
+    }
+
+    private static Set<String> ofConstant(JsonNode constant) {
+        JsonNode value = constant.at("/value/value");
+        int scale = constant.at("/value/type/type_info/scale").asInt();
+        if (value.isIntegralNumber())
+            return Set.of(NumericText.LITERAL + new BigDecimal(value.bigIntegerValue(), scale).toPlainString());
+        if (value.isTextual()) return Set.of(NumericText.LITERAL + value.asText());
+        return value.isDouble() ? SHORTEST : value.has("upper") ? fixed(scale) : Set.of();
+    }
+
+    void set(JsonNode value, Set<String> scales) {
+        candidates.put(value, scales);
+    }
+
+    static Set<String> union(Set<String> a, Set<String> b) {
+        Set<String> both = Sets.union(a, b).immutableCopy();
+        return both.size() <= LITERALS_MAX ? both : withoutLiterals(both);
+    }
+
+    static Set<String> withoutLiterals(Set<String> scales) {
+        return scales.stream()
+                .map(each -> each.startsWith(NumericText.LITERAL) ? Integer.toString(NumericText.digits(each)) : each)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the scales of a row's fields, with {@link #UNKNOWN} for a field whose scale varies. */
+    static Set<String> ofRow(Stream<Set<String>> fields) {
+        return fields.map(NumericScales::withoutLiterals)
+                .map(field -> field.size() > 1 ? UNKNOWN : field)
+                .reduce(Set.of(), NumericScales::union);
+    }
+
+    private static Set<String> fixed(int scale) {
+        return Set.of(Integer.toString(Math.max(0, Math.min(NumericText.UNKNOWN, scale))));
+    }
+
+    /** Notes the scale of an expression, and then rewrites it. Its operands must have been rewritten before. */
+    void follow(ObjectNode node, Consumer<ObjectNode> rewrite) {
+        List<JsonNode> operands = Trees.operands(node);
+        if (Trees.is(node, "CAST")) followCast(node);
+        else if (Trees.is(node, "CONSTANT")) set(node, of(node));
+        else if (node.path("subquery_type").asText().equals("SCALAR")) set(node, of(node.at("/subquery/node")));
+        String operation = Trees.operation(node);
+        if (operation.matches("mode|.*ile_disc")) set(node, of(node.at("/order_bys/orders/0/expression")));
+        else if (!operands.isEmpty()) followOperation(node, operation, operands);
+        ObjectNode written = Trees.object().setAll(node);
+        rewrite.accept(node);
+        if (operation.equals("sum")) followSum(node, written);
+        else if (operation.equals("avg") && JsonArithmetic.isQuotient(node)) followSum(node.at("/children/0"), written);
+        // An average or a quotient of floating-point numbers has no scale.
+        else if (operation.matches("//?|avg") && arithmetic.of(node) == Representation.OTHER) set(node, SHORTEST);
+    }
+
+    private void followOperation(ObjectNode node, String operation, List<JsonNode> operands) {
+        JsonNode first = operands.get(0);
+        switch (operation) {
+            case "+", "-", "*", "%", "mod", "abs" -> {
+                if (operands.size() == 1) keep(node, first, withoutLiterals(of(first)));
+                else combine(node, first, operands.get(1), operation.equals("*"));
+            }
+            case "/", "//", "avg" -> set(node, UNKNOWN);
+            case "floor", "ceil", "ceiling", "sign", "div" -> set(node, fixed(0));
+            case "round", "trunc" -> {
+                JsonNode digits = node.at("/children/1/value/value");
+                set(node, operands.size() == 1 || digits.canConvertToInt() ? fixed(digits.asInt()) : UNKNOWN);
+                if (operands.size() > 1) formulas.put(node, () -> call("greatest(0, 0)", Trees.copy(operands.get(1))));
+            }
+
+            case "nullif", "pg_addend", "pg_numeric" -> keep(node, first, of(first));
+            case "min",
+                    "max",
+                    "first_value",
+                    "last_value",
+                    "nth_value",
+                    "unnest",
+                    "array_agg",
+                    "ARRAY_EXTRACT",
+                    "ARRAY_SLICE" -> set(node, of(first));
+            case "lag", "lead" ->
+                set(node, union(of(first), union(of(node.path("default_expr")), of(node.at("/children/2")))));
+            case "greatest",
+                    "least",
+                    "list_value",
+                    "ARRAY_CONSTRUCTOR",
+                    "array_append",
+                    "array_prepend",
+                    "array_cat",
+                    "pg_concatenate" -> set(node, ofAll(operands));
+            case "CASE_EXPR", "OPERATOR_COALESCE" -> {
+                set(node, ofAll(operands));
+                JsonNode checks = node.path("case_checks");
+                formulas.put(node, () -> choice(checks, operands));
+            }
+            case "row" ->
+                set(
+                        node,
+                        ofRow(operands.stream()
+                                .filter(field -> arithmetic.of(field).mayHaveScale())
+                                .map(this::of)));
+            case "pg_seconds" -> set(node, fixed(6));
+            case "pg_milliseconds" -> set(node, fixed(3));
+            case "pg_float8" -> {
+                boolean isEpoch =
+                        Trees.literal(first.at("/children/0")).orElse("").equalsIgnoreCase("epoch");
+                set(
+                        node,
+                        fixed(
+                                isEpoch
+                                                && types.of(first.at("/children/1"), NumericScales::isDate)
+                                                        .isMissingNode()
+                                        ? 6
+                                        : 0));
+            }
+            default -> {}
+        }
+    }
+
+    private static boolean isDate(JsonNode type) {
+        return type.path("id").asText().equals("DATE");
+    }
+
+    private Set<String> ofAll(List<JsonNode> values) {
+        return values.stream().map(this::of).reduce(Set.of(), NumericScales::union);
+    }
+
+    private void followCast(ObjectNode cast) {
+        JsonNode type = cast.at("/cast_type/type_info").has("child_type")
+                ? cast.at("/cast_type/type_info/child_type")
+                : cast.path("cast_type");
+        if (!ImplicitRounding.isDecimal(type)) return;
+        int scale = type.at("/type_info/scale").asInt();
+        JsonNode value = JsonArithmetic.castValue(cast);
+        if (scale != ResultType.BARE_NUMERIC_SCALE
+                || type.at("/type_info/width").asInt() < 38
+                || cast.has(Trees.TYPE_NOTE)) set(cast, fixed(scale));
+        else if (!of(value).isEmpty()
+                && (arithmetic.of(value).isFloat() || !arithmetic.of(value).isLeftToDuckDb()))
+            keep(cast, value, of(value));
+        else if (value.at("/value/is_null").asBoolean()) set(cast, Set.of(NumericText.LITERAL + 0));
+        else {
+            set(cast, of(value).isEmpty() || arithmetic.of(value).isText() ? UNKNOWN : of(value));
+            formulas.put(cast, () -> call("pg_written_scale(0)", Trees.copy(value)));
+        }
+    }
+
+    private void keep(JsonNode node, JsonNode operand, Set<String> scales) {
+        set(node, scales);
+        formulas.put(node, () -> scaleOf(operand));
+    }
+
+    private void combine(JsonNode node, JsonNode left, JsonNode right, boolean isProduct) {
+        Set<String> scales = new TreeSet<>();
+        for (String a : withoutLiterals(of(left)))
+            for (String b : withoutLiterals(of(right)))
+                scales.addAll(fixed(
+                        isProduct
+                                ? NumericText.digits(a) + NumericText.digits(b)
+                                : Math.max(NumericText.digits(a), NumericText.digits(b))));
+        set(node, scales);
+        formulas.put(node, () -> call(isProduct ? "a + b" : "greatest(a, b)", scaleOf(left), scaleOf(right)));
+    }
+
+    /** A sum has the largest scale of its addends. */
+    private void followSum(JsonNode sum, ObjectNode original) {
+        JsonNode addend = original.at("/children/0");
+        set(sum, of(addend).contains(NumericText.SHORTEST) ? UNKNOWN : withoutLiterals(of(addend)));
+
+        formulas.put(sum, () -> {
+            ObjectNode max = ((ObjectNode) Trees.copy(original))
+                    .put("alias", "")
+                    .put("distinct", false)
+                    .put("function_name", "max");
+            max.remove("qualified_name");
+            max.putArray("children").add(scaleUnlessNull(addend));
+            return max;
+        });
+    }
+
+    /** Returns the CASE or {@code coalesce} that chooses the scale of the chosen value. */
+    private ObjectNode choice(JsonNode checks, List<JsonNode> values) {
+        if (checks.isMissingNode()) {
+            ObjectNode first = duck.parseExpression("coalesce(0, 0)");
+            first.putArray("children")
+                    .addAll(values.stream().map(this::scaleUnlessNull).toList());
+            return first;
+        }
+        ObjectNode choice = duck.parseExpression("CASE WHEN true THEN 0 END");
+        choice.set("else_expr", scaleOf(values.get(0)));
+        choice.set("case_checks", Trees.copy(checks));
+        for (int i = 1; i < values.size(); i++)
+            ((ObjectNode) choice.path("case_checks").get(i - 1)).set("then_expr", scaleOf(values.get(i)));
+        return choice;
+    }
+
+    private ObjectNode scaleUnlessNull(JsonNode value) {
+        return call("pg_scale_unless_null(0, 0)", Trees.copy(value), scaleOf(value));
+    }
+
+    private ObjectNode scaleOf(JsonNode value) {
+        ObjectNode scale = argumentFor(value);
+        return Trees.isString(scale) ? call("pg_scale(0, 0)", Trees.copy(value), scale) : scale;
+    }
+
+    /** Returns an expression for the value's scale, or else the text of its candidates. */
+    ObjectNode argumentFor(JsonNode value) {
+        Set<String> scales = withoutLiterals(of(value));
+        if (isFixed(value)) return duck.parseExpression(scales.iterator().next());
+        Supplier<ObjectNode> formula = formulas.get(value);
+        if (formula != null
+                && !scales.equals(SHORTEST)
+                && !origins.isGrouped(value)
+                && !Trees.any(value, part -> Trees.functionName(part).matches("random|unnest|jsonb?_array_elements.*")))
+            return formula.get();
+        return duck.parseExpression(candidatesOf(value));
+    }
+
+    /** Whether all values have one known scale. */
+    boolean isFixed(JsonNode value) {
+        Set<String> scales = withoutLiterals(of(value));
+        return scales.size() == 1 && !scales.equals(UNKNOWN) && !scales.equals(SHORTEST);
+    }
+
+    /** Returns the candidates as a quoted text. */
+    String candidatesOf(JsonNode value) {
+        return Lexer.quoteString(String.join(",", new TreeSet<>(of(value))));
+    }
+
+    private ObjectNode call(String template, JsonNode... arguments) {
+        ObjectNode call = duck.parseExpression(template);
+        for (int i = 0; i < arguments.length; i++)
+            call.withArrayProperty("children").set(i, arguments[i]);
+        return call;
+    }
+}

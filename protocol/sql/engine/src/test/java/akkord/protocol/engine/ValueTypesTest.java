@@ -1,0 +1,74 @@
+package akkord.protocol.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Numbers, times and character types. {@code LikePostgresTest} compares many more of their forms with PostgreSQL. */
+class ValueTypesTest {
+    private final MemoryNode node = new MemoryNode();
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            1e-1 + 2e-1; 0.3; 0.30000000000000004
+            floor(x / 0.1) FROM unnest(ARRAY[0.3]) x; 3; 2
+            5 / 4 = '1.4'::text; f; t
+            x = '1.4'::text FROM generate_series(1, 1) x; f; t
+            nullif(1, s) FROM (SELECT '1.' || 4 AS s) t; 1; null
+            0.1::real = 0.1; f; t
+            '2026-01-01 10:00:00.126'::timestamp(2); 2026-01-01 10:00:00.13; 2026-01-01 10:00:00.126
+            '10:00:00.1234567'::time; 10:00:00.123457; 10:00:00.123456
+            'a '::bpchar = 'a'; t; f
+            round(1.0 / 2, 2) || '%'; 0.50%; 0.5%
+            """)
+    void onlyTheLegacyDialectKeepsAFormerResult(String select, String result, String legacy) {
+        assertThat(node.rows("SELECT " + select)).containsExactly(result);
+        assertThat(node.notices).isEmpty();
+        node.hasLegacyDialect = true;
+        assertThat(node.rows("SELECT " + select)).containsExactly(legacy);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            x::text FROM (SELECT 1.0 / 4 AS x) t; round(value, 2)
+            x::text FROM (VALUES (1.0), (1.00)) t(x); round(value, 2)
+            t::text FROM (VALUES (1.5), (2.25)) t(x); numeric(20, 2)
+            'a'::char(2) UNION SELECT 'b'::char(3); cast it to text
+            (ARRAY['a'::char(2)])[1]; cast it to text
+            current_date > '03/04/26'; four-digit year
+            age(timestamp '2026-01-02', '2026-01-01 10:00:00.1234567'); needs a cast
+            """)
+    void aValueThatWouldDifferIsRefused(String select, String advice) {
+        assertThatThrownBy(() -> node.rows("SELECT " + select))
+                .hasMessageContaining(advice)
+                .isInstanceOfSatisfying(SqlFailure.class, failure -> assertThat(failure.state())
+                        .isEqualTo(SqlState.FEATURE_NOT_SUPPORTED));
+    }
+
+    @Test
+    void declaredColumnsKeepTheirTypesAndPrecisions() {
+        node.write("t", "{'a':'2026-12-31T23:59:59.9999996Z','b':'2026-01-01T10:00:00.126','v':'a ','s':'a ','n':1.5}");
+        node.topic("t").setDeclaredColumns("a timestamptz, b timestamp(2), v varchar(9), s text, n numeric(20, 12)");
+
+        assertThat(node.rows("SELECT a, b, v = 'a'::char(3), s = 'a'::char(3), n::text FROM t"))
+                .containsExactly("2027-01-01 00:00:00+00|2026-01-01 10:00:00.13|t|f|1.500000000000");
+    }
+
+    @Test
+    void aLiveQueryPadsItsResultsAndKeepsTheirScalesThroughARestart() {
+        node.write("t", "{'g':'a','s':'1.50'}");
+        NamedQuery query = new NamedQuery(
+                node,
+                "SELECT g, max(g::char(2)) AS c, sum(s::numeric)::text AS s, (sum(ascii(g)) / 4.0)::int AS q FROM t GROUP BY g");
+        query.run();
+        node.write("t", "{'g':'a','s':'2.5'}");
+        query.run();
+
+        assertThat(node.rows("SELECT c, s, q FROM latest.out")).containsExactly("a |4.00|49");
+    }
+}
