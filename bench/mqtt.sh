@@ -46,7 +46,7 @@ mqtt_fleet() {
   end KILL "$NODE"
   AKKORD_JVM_OPTS="$options" start_akkord "$WORK/data"
   until "$HOME_OF_AKKORD/bin/akkord" mqtt clients --prefix device-0 --server "127.0.0.1:$GRPC_PORT" >/dev/null 2>&1; do
-    ((++attempts < 30)) || die "the node has not loaded its shards"
+    ((++attempts < 300)) || die "the node has not loaded its shards"
   done
   cpu_seconds "$NODE" >>"$WORK/mqtt-fleet-start"
   end TERM "$NODE"
