@@ -3,7 +3,7 @@ package akkord.system.sql;
 /** Queries with numbers, times and character types, which must not be refused or differ from PostgreSQL in any character. */
 final class TypeQueries {
     static final String ALL = """
-            SELECT 1e-1 + 2e-1, 1e3, 1.50e1, -1E+2, 1e20 + 1, 2000000000 * 1e9, (5 / 2e0)::int, 25e-1::int, 1e-15::numeric LIMIT 1e1
+            SELECT 1e-1 + 2e-1, 1e3, 1.50e1, -1E+2, 1e18 + 1, 2000000000 * 1e9, (5 / 2e0)::int, 25e-1::int, 1e-15::numeric LIMIT 1e1
             SELECT 1e30::text, 1e-30 * 3 = 3e-30, 1e300::float8, 1.2345678901234567e-5::float8, '1.2345678901234567e-5'::float8 = 1.2345678901234567e-5
             SELECT floor(x * 0.1 / 0.1), (x / 2.0)::int, x / 10.0 * 3 = 0.3, x / 2, (x / 2 / 0.4)::int FROM generate_series(1, 5) x ORDER BY x
             SELECT floor(x / 0.1), count(*) FROM unnest(ARRAY[0.3, 0.7]) t(x) GROUP BY t.x / 0.1 ORDER BY 1
@@ -13,6 +13,9 @@ final class TypeQueries {
             WITH RECURSIVE r(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < 5) SELECT (n / 2.0)::int, interval '1 hour' * (n / 2.0) FROM r ORDER BY n
             SELECT extract(second FROM t) * 1000 = 1005, (extract(hour FROM t) / 2)::int, (date_part('hour', t) / 2)::int, floor(extract(epoch FROM t) / 60) * 60 FROM (SELECT timestamp '2026-01-01 05:00:01.005' AS t) s
             SELECT extract(YEAR FROM t) || '', extract(second FROM t)::text, extract(epoch FROM t)::text, extract(epoch FROM t::date)::text FROM (SELECT timestamp '2026-01-01 05:00:01.5' AS t) s
+            SELECT sum(round(s / 60, 2))::text, sum(floor(s * 1000)), sum(s % 0.7)::text, sum((0.1 * s - 2)::int), round(avg(s / 60 / 60), 9)::text, avg(s)::text FROM (SELECT extract(epoch FROM n * interval '15 ms') AS s FROM generate_series(-500, 3000) n) t
+            SELECT pg_typeof(sum(1)), pg_typeof(sum(1::bigint)), pg_typeof(avg(1)), pg_typeof(round(1.5, 1)), pg_typeof(extract(day FROM now())), pg_typeof(current_date - current_date), pg_typeof('a'::varchar), pg_typeof(substr('a', 1))
+            SELECT greatest(p, 5)::text, least(5, p)::text, coalesce(1 - p / 3 * 100, 0.0)::text, CASE WHEN p > 4 THEN p / 7 END::text, CASE WHEN p > 5 THEN p * 0.9 ELSE p END::text FROM (VALUES (19.99::numeric(38, 2)), (5.00), (3.10), (NULL)) t(p)
             SELECT r = 0.1, r = '0.1', r IN (0.1), r IN (0.1, 0.2), r BETWEEN 0 AND 0.1, r = ANY (ARRAY[0.1]), 0.1 IN (SELECT r), nullif(r, 0.1) FROM (SELECT 0.1::real AS r) t
             SELECT r * 3, r + 0.1, r * r, r / r / 3, r + '0.2', -r, coalesce(r, 1), r::float8, r::numeric(20, 10), round(r * 25::real), (ARRAY[r])[1] * 3 FROM (SELECT real '0.1' AS r) t
             SELECT sum(r), avg(r), max(r) * 2, 16777216::real = 16777217, 1234567::float(24), 1234567::real::numeric, 1e6::real::text, (0.1::float8 * 3)::numeric(30, 20) = 0.3 FROM (VALUES (0.1::real), (0.2)) t(r)

@@ -142,10 +142,23 @@ CREATE MACRO pg_float4(number) AS CAST(number AS FLOAT);
 CREATE MACRO pg_significant_digits(number, format) AS pg_decimal_digits(printf(format, CAST(number AS DOUBLE)));
 CREATE MACRO pg_text_as_decimal(text) AS CAST(text AS DECIMAL(38, 18));
 
+-- TimeArithmetic calls these. Each d is a denominator.
+CREATE MACRO pg_numerator(a, d) AS round(CAST(a AS DOUBLE) * d);
+CREATE MACRO pg_fraction(numerator, d) AS CAST(numerator AS DOUBLE) / d + 0.0;
+CREATE MACRO pg_fraction_addend(a, d) AS CAST(pg_numerator(a, d) AS HUGEINT);
+CREATE MACRO pg_fraction_sum(a, b, d) AS pg_fraction(pg_numerator(a, d) + pg_numerator(b, d), d);
+CREATE MACRO pg_fraction_difference(a, b, d) AS pg_fraction(pg_numerator(a, d) - pg_numerator(b, d), d);
+CREATE MACRO pg_fraction_remainder(a, b, d) AS pg_fraction(pg_numerator(a, d) % pg_numerator(b, d), d);
+CREATE MACRO pg_fraction_quotient(a, b, d) AS pg_fraction(pg_numerator(a, d), pg_numerator(b, d));
+CREATE MACRO pg_fraction_product(a, b, d_a, d_b, d) AS pg_fraction(pg_numerator(a, d_a) * pg_numerator(b, d_b), d);
+CREATE MACRO pg_fraction_round(a, digits, d_a, d) AS pg_fraction(round(pg_numerator(a, d_a) / (d_a / d)), d);
+
 -- NumericScales and NumbersAsText call these.
 CREATE MACRO pg_scale(number, candidates) AS CAST(akkord_scale(CAST(number AS VARCHAR), candidates) AS INTEGER);
 CREATE MACRO pg_written_scale(value) AS CAST(akkord_written_scale(pg_text(value), '') AS INTEGER);
 CREATE MACRO pg_scale_unless_null(number, scale) AS CASE WHEN number IS NOT NULL THEN scale END;
+CREATE MACRO pg_scale_if_equal(a, b, scale) AS CASE WHEN a = b THEN scale END;
+CREATE MACRO pg_numeric_operation(a, b, operation) AS akkord_numeric_operation(a, operation || b);
 CREATE MACRO pg_numeric_text(number, scales) AS akkord_numeric_text(CAST(number AS VARCHAR), CAST(scales AS VARCHAR));
 CREATE MACRO pg_numeric_json(number, scales) AS CAST(akkord_numeric_json(CAST(number AS VARCHAR), CAST(scales AS VARCHAR)) AS JSON);
 CREATE MACRO pg_numeric_texts(list, scales) AS list_transform(list, lambda __n: pg_numeric_text(__n, scales));

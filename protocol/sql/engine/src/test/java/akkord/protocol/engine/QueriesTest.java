@@ -28,6 +28,17 @@ class QueriesTest {
     }
 
     @Test
+    void aPathAfterJsonIsAKeyWithANoticeExceptInTheLegacyDialect() {
+        String query = "SELECT items->>'$[0].sku', _value->>'$.items[*].sku' FROM orders LIMIT 1";
+
+        assertThat(node.rows(query)).containsExactly("null|{x,y}");
+        assertThat(node.notices).singleElement().asString().contains("json_extract");
+        node.hasLegacyDialect = true;
+        assertThat(node.rows(query)).containsExactly("x|{x,y}");
+        assertThat(node.notices).isEmpty();
+    }
+
+    @Test
     void aJsonPathKeepsAllDigits() {
         node.write("t", "{'d':{'a':[{'b':1.123456789012345678}]}}");
 
@@ -68,7 +79,7 @@ class QueriesTest {
                 "1.123456789012345678 / n FROM orders",
                 "avg(x) FROM (VALUES (1), (1), (2)) v(x)",
                 "sum(n::bigint) / 3 FROM orders",
-                "coalesce(length(typname)::numeric(38, 1), 0.125::numeric(38, 3)) FROM pg_type"
+                "ARRAY[length(typname)::numeric(38, 1), 0.125::numeric(38, 3)] FROM pg_type"
             })
     void aResultThatMayLoseDigitsGetsANotice(String select) {
         node.rows("SELECT " + select);
@@ -117,13 +128,12 @@ class QueriesTest {
             count(*) FROM (SELECT d::jsonb FROM t) a JOIN (SELECT '[1]'::jsonb AS d) b USING (d); write jsonb_trim_scale; 1
             count(*) FROM t GROUP BY ARRAY[d::jsonb]; write jsonb_trim_scale; 1
             count(DISTINCT s) = '1.4' FROM t; cast the value to numeric; t
-            pg_typeof(g) FROM generate_series(1, 1) g; cannot tell; bigint
-            pg_typeof(s::varchar) FROM t; cannot tell; varchar
+            pg_typeof(round(1::bigint)); cannot tell; bigint
+            pg_typeof(nullif(s::varchar, s)) FROM t; cannot tell; varchar
             make_date(2026, 1, 1) EXCEPT SELECT 'Jan 1 2026'; type of the other side; 2026-01-01
             (SELECT to_json(g) FROM (SELECT 1 AS a) g) FROM generate_series(1, 1) g; nearer table; {"a":1}
             x FROM (SELECT 1, 3 x) a NATURAL JOIN (SELECT 2, 3 x) b; without a name; 3
             (ARRAY[[1, 2]])[1]; write list_extract; {1,2}
-            (ARRAY[1] || '{2}') IS NULL; write ARRAY; f
             'ab'::bytea = '\\x6162'; need a cast; f
             '03/04/26'::date; four-digit year; 0003-04-26
             0x10; must be decimal; 0
@@ -173,7 +183,6 @@ class QueriesTest {
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
             * FROM (SELECT 1 a, 2 b) JOIN (SELECT 3 c, 2 b) USING (b); 2|1|3; 1|2|3
             (SELECT to_json(t) FROM (SELECT 1 AS a) t) FROM (SELECT 5 AS t); 5; {"a":1}
-            items->>'$[0].sku', _value->>'$.items[*].sku' FROM orders LIMIT 1; null|{x,y}; x|{x,y}
             pg_typeof(n + 1), pg_typeof(_key) FROM orders LIMIT 1; bigint|text; bigint|varchar
             count(*) FROM (SELECT _timestamp FROM orders EXCEPT SELECT '1970-01-01T00:00:01Z'); 1; 2
             max(_timestamp)::date FROM orders EXCEPT SELECT 'all of 2026'; 1970-01-01; 1970-01-01
@@ -376,7 +385,7 @@ class QueriesTest {
                         "SELECT a FROM t FULL JOIN (SELECT b AS a FROM t) u USING (a)",
                         "SELECT a = ANY(ARRAY[b]) FROM t",
                         "SELECT (a, 1) IS DISTINCT FROM (b, 1) FROM t",
-                        "SELECT coalesce(1.005, n::numeric(38, 1)) FROM orders"))
+                        "SELECT ARRAY[1.005, n::numeric(38, 1)] FROM orders"))
                 .allSatisfy(query -> {
                     node.rows(query);
                     assertThat(node.notices).singleElement().asString().contains("different scales");

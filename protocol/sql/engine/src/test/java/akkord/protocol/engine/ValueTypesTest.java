@@ -25,6 +25,9 @@ class ValueTypesTest {
             '10:00:00.1234567'::time; 10:00:00.123457; 10:00:00.123456
             'a '::bpchar = 'a'; t; f
             round(1.0 / 2, 2) || '%'; 0.50%; 0.5%
+            'EUR ' || 3::float8, 'abc'::varchar(2); EUR 3|ab; EUR 3.0|abc
+            coalesce(1.0 / 4 * 100, 0) || '%'; 25.00000000000000000000%; 25.0%
+            coalesce(p * 0.9, p) FROM (SELECT 19.99::numeric(38, 2) AS p) t; 17.991; 17.99
             """)
     void onlyTheLegacyDialectKeepsAFormerResult(String select, String result, String legacy) {
         assertThat(node.rows("SELECT " + select)).containsExactly(result);
@@ -40,6 +43,7 @@ class ValueTypesTest {
             t::text FROM (VALUES (1.5), (2.25)) t(x); numeric(20, 2)
             'a'::char(2) UNION SELECT 'b'::char(3); cast it to text
             (ARRAY['a'::char(2)])[1]; cast it to text
+            (ARRAY[1] || '{2}') IS NULL; write ARRAY
             current_date > '03/04/26'; four-digit year
             age(timestamp '2026-01-02', '2026-01-01 10:00:00.1234567'); needs a cast
             """)
@@ -48,6 +52,37 @@ class ValueTypesTest {
                 .hasMessageContaining(advice)
                 .isInstanceOfSatisfying(SqlFailure.class, failure -> assertThat(failure.state())
                         .isEqualTo(SqlState.FEATURE_NOT_SUPPORTED));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            1e20 * 1e20, 1e-20 * 1e-20, 1e15 * 1e15 * 1e15; 1e+40|1e-40|1e+45;
+            extract(epoch FROM interval '20 seconds') / 60; 0.3333333333333333;
+            avg(extract(epoch FROM interval '20 seconds') / 6) / 10; 0.33333333333333337;
+            pg_typeof(avg(1)), pg_typeof(sum(1)); numeric|bigint;
+            sqrt(2.0); 1.4142135623730951; double precision
+            """)
+    void anEverydayFormHasItsResultAndNotice(String select, String result, String notice) {
+        assertThat(node.rows("SELECT " + select)).containsExactly(result);
+        if (notice == null) assertThat(node.notices).isEmpty();
+        else assertThat(node.notices).singleElement().asString().contains(notice);
+    }
+
+    @Test
+    void aLiveQueryDividesASumOfDaysAsIntegers() {
+        node.write("t", "{'a':'2026-01-01','b':'2026-01-06'}");
+        node.topic("t").setDeclaredColumns("a date, b date");
+        new NamedQuery(node, "SELECT sum(b - a) / 2 AS days FROM t").run();
+
+        assertThat(node.rows("SELECT days FROM latest.out")).containsExactly("2");
+    }
+
+    @Test
+    void theTextOfARoundedJsonNumberHasItsZeros() {
+        node.write("t", "{'n':3,'p':1.5}");
+
+        assertThat(node.rows("SELECT round(n, 1)::text, round(avg(p), 2) || ' EUR' FROM t GROUP BY n"))
+                .containsExactly("3.0|1.50 EUR");
     }
 
     @Test

@@ -33,9 +33,6 @@ public final class TokenDialect {
     /** Stands in for {@code ->}, which binds less tightly than AND in DuckDB. It binds like {@code ->>}. */
     static final String JSON_ARROW = ">>=";
 
-    /** With a length at its end, it stands in for {@code varchar(n)}, whose length DuckDB would drop, in the legacy dialect. */
-    static final String LIMITED_TEXT = "akkord_varchar_";
-
     /** The macro around a number in the path of {@code #>}. Without an argument it stands for the empty path. */
     public static final String PATH_STEP = "pg_path_step";
 
@@ -132,7 +129,10 @@ public final class TokenDialect {
                                 : TypeDialect.number(
                                         token.text(),
                                         in.peek(0).is("::")
-                                                || (in.peek(0).is("as") && Boolean.TRUE.equals(inCast.peek()))));
+                                                || (in.peek(0).is("as") && Boolean.TRUE.equals(inCast.peek())),
+                                        in.peek(0).is("*")
+                                                || in.peek(in.peek(-2).is("-") ? -3 : -2)
+                                                        .is("*")));
             case UNCLOSED -> throw in.syntaxError(token);
             default -> out.append(token.is("->") ? " " + JSON_ARROW + " " : token.text());
         }
@@ -203,16 +203,6 @@ public final class TokenDialect {
     }
 
     private boolean type() {
-        int length = in.peek(1).is("varying") ? 3 : 2;
-        if (in.peek(0).isAny("varchar", "char", "character")
-                && in.peek(length - 1).is("(")
-                && in.peek(length).text().matches("\\d{1,9}")
-                && in.peek(length + 1).is(")")
-                && !in.peek(length + 2).is("[")) {
-            out.append(LIMITED_TEXT).append(in.peek(length).text()).append(' ');
-            in.take(length + 2);
-            return true;
-        }
         Token name = in.peek(0);
 
         boolean isChar = name.kind() == Kind.QUOTED_NAME && name.text().equals("char");

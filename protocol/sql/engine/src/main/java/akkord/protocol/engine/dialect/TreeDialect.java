@@ -33,6 +33,9 @@ public final class TreeDialect {
     /** The macro for {@code json_each} with all of DuckDB's columns. */
     public static final String JSON_EACH = "pg_json_each";
 
+    /** Marks an arrow whose key looks like a path, after a value that may be {@code json}. */
+    public static final String PATH_NOTE = Trees.NOTE + "path";
+
     /** The names of the types that hold microseconds. */
     public static final Pattern ROUNDED_TIMES = Pattern.compile("(?i)interval|time(stamp)?(tz| with time zone)?");
 
@@ -134,10 +137,6 @@ public final class TreeDialect {
                 && node.path("children").size() > 1) wrap((ObjectNode) node, "unnest");
         else if (!Trees.isQuery(node)
                 && !TAKES_LIST.matcher(Trees.operation(node)).matches()) node.forEach(this::unnestSeries);
-    }
-
-    private static String length(String textType) {
-        return textType.substring(textType.lastIndexOf('_') + 1);
     }
 
     /** Turns calls of scalar functions in FROM, which DuckDB does not take there, into subqueries with one row. */
@@ -327,8 +326,10 @@ public final class TreeDialect {
         boolean isArrow = arrow.path("is_operator").asBoolean();
         boolean isRecordText = Trees.columnName(arrow.at("/children/0")).matches("_key|_value");
         if (isArrow && !isLegacy && !isRecordText && text.matches("(?s)\\$[.\\[].*")) {
+            boolean isAfterText = arrow.at("/children/0/cast_type/id").asText().equals("VARCHAR");
             if (text.matches("\\$(" + PATH_STEP + "|\\.\"[^\"]+\"|\\[#?-\\d+])++")) keyOrPath(arrow);
             else call(arrow, "pg_json_member");
+            if (!isAfterText || Trees.functionName(arrow).equals("pg_json_member")) arrow.put(PATH_NOTE, true);
             if (asText) wrap(arrow, "pg_json_unquoted");
             return;
         }
@@ -428,7 +429,8 @@ public final class TreeDialect {
     }
 
     private void asText(ObjectNode value) {
-        if (!isText(value)
+        if (!isLegacy
+                && !isText(value)
                 && !Trees.is(value, "CONSTANT")
                 && !GIVES_TEXT.matcher(Trees.functionName(value)).matches()
                 && !Trees.functionName(value).equals("list_value")
@@ -453,7 +455,7 @@ public final class TreeDialect {
 
     private void translateCast(ObjectNode cast) {
         ObjectNode value = (ObjectNode) cast.path("child");
-        if (cast.at("/cast_type/id").asText().equals("VARCHAR")) {
+        if (!isLegacy && cast.at("/cast_type/id").asText().equals("VARCHAR")) {
             if (Trees.functionName(value).equals("list_value")) wrap(value, TEXT);
             else asText(value);
         }
@@ -463,15 +465,7 @@ public final class TreeDialect {
                                 .asText(cast.at("/cast_type/id").asText()))
                 && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
             wrap(value, "pg_whole");
-        String type = cast.at("/cast_type/type_info/expr/type_name").asText();
         if (!isLegacy) checkTimeText(cast, value);
-        if (type.matches(TokenDialect.LIMITED_TEXT + "\\d+")) {
-            asText(value);
-            ObjectNode cut = duck.parseExpression("\"left\"(CAST(1 AS VARCHAR), " + length(type) + ")");
-            ((ObjectNode) cut.at("/children/0")).set("child", value);
-            Trees.replace(cast, cut);
-            return;
-        }
         if (cast.at("/cast_type/type_info/scale").asInt() != ResultType.BARE_NUMERIC_SCALE
                 || Trees.is(value, "PARAMETER")) return;
         String literal = Trees.literal(value).orElse("");

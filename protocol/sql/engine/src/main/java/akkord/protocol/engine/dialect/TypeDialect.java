@@ -24,8 +24,11 @@ record TypeDialect(DuckSession duck) {
     private static final Pattern STAND_IN =
             Pattern.compile("akkord_(varchar|char|numeric|time|timestamp|timestamptz|interval)_(\\d{1,9})");
 
-    /** A literal with more digits on one side of the point stays a double, since little could be computed with it in 38 digits. */
-    private static final int LITERAL_DIGITS_MAX = 22;
+    /** A literal with more digits on one side of the point stays a double, since its square would not fit in 38 digits. */
+    private static final int LITERAL_DIGITS_MAX = 19;
+
+    /** The same bound for a factor, which must leave room for the digits of the other factors. */
+    private static final int FACTOR_DIGITS_MAX = 10;
     /** The results of narrower decimals overflow at 18 digits. */
     private static final int WIDE_DECIMAL = 19;
 
@@ -75,13 +78,17 @@ record TypeDialect(DuckSession duck) {
     }
 
     /** Turns a literal with an exponent into a decimal. */
-    static String number(String literal, boolean isCast) {
+    static String number(String literal, boolean isCast, boolean isFactor) {
         if (!literal.matches("[\\d._]{1,80}[eE][-+]?\\d{1,3}")) return literal;
         BigDecimal number = new BigDecimal(literal.replace("_", ""));
         int whole = Math.max(1, number.precision() - number.scale());
         int scale = Math.max(0, number.scale());
         boolean fitsDouble = number.precision() <= 17;
-        if (whole + scale > 38 || (fitsDouble && Math.max(whole, scale) > LITERAL_DIGITS_MAX)) return literal;
+        if (whole + scale > 38
+                || (fitsDouble
+                        && !isCast
+                        && Math.max(whole, scale) > (isFactor ? FACTOR_DIGITS_MAX : LITERAL_DIGITS_MAX)))
+            return literal;
         if (isCast && scale > 0) return " " + number.toPlainString() + " ";
         return " CAST('" + number.toPlainString() + "' AS DECIMAL(" + Math.max(WIDE_DECIMAL, whole + scale) + ","
                 + scale + ")) ";

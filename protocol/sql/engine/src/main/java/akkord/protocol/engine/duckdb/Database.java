@@ -81,12 +81,15 @@ public final class Database {
         });
         define(
                 "akkord_decimal",
-                (operation, handle) -> Decimals.compute(operation, () -> scans.count(Long.parseLong(handle), 0)));
+                (operation, handle) -> Decimals.compute(operation, () -> {
+                    if (!handle.isEmpty()) scans.count(Long.parseLong(handle), 0);
+                }));
         define("akkord_timestamp_text", (text, unused) -> TimeText.forCast(text));
         define("akkord_rounded_time", (text, unused) -> TimeText.rounded(text));
         define("akkord_numeric_text", NumericText::text);
         define("akkord_numeric_json", NumericText::json);
         define("akkord_quotient", NumericText::quotient);
+        define("akkord_numeric_operation", NumericText::compute);
         define("akkord_scale", (number, candidates) -> Integer.toString(NumericText.scale(number, candidates)));
         define("akkord_written_scale", (text, unused) -> Integer.toString(NumericText.writtenScale(text)));
         define("akkord_refuse", (message, unused) -> {

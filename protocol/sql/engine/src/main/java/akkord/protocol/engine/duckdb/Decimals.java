@@ -15,6 +15,9 @@ final class Decimals {
 
     private static final MathContext QUOTIENT_DIGITS = new MathContext(50);
 
+    /** A double holds every integer with so many digits. */
+    private static final int EXACT_DIGITS = 15;
+
     private Decimals() {}
 
     /**
@@ -35,12 +38,12 @@ final class Decimals {
         if (right.signum() == 0 && parts[1].matches("/|div")) throw new IllegalArgumentException("division by zero");
         if (parts[1].equals("div"))
             return left.divide(right, 0, RoundingMode.DOWN).toPlainString();
+        if (parts[1].equals("/")) return quotient(left, right, onRounded);
         BigDecimal exact =
                 switch (parts[1]) {
                     case "+" -> left.add(right);
                     case "-" -> left.subtract(right);
                     case "*" -> left.multiply(right);
-                    case "/" -> left.divide(right, QUOTIENT_DIGITS);
                     case "%" -> left.remainder(right);
                     case "power" -> power(left, right, onRounded);
                     case "round" -> left.setScale(scale(right), RoundingMode.HALF_UP);
@@ -49,6 +52,22 @@ final class Decimals {
                 };
         String nearest = NumberOutput.toString(exact.doubleValue(), true);
         if (!isFinite(nearest) || new BigDecimal(nearest).compareTo(exact) != 0) onRounded.run();
+        return nearest;
+    }
+
+    /** The binary quotient of two exact integers is the nearest double too, and much faster. */
+    private static String quotient(BigDecimal left, BigDecimal right, Runnable onRounded) {
+        int scale = Math.max(
+                left.stripTrailingZeros().scale(), right.stripTrailingZeros().scale());
+        BigDecimal dividend = left.movePointRight(scale).setScale(0, RoundingMode.UNNECESSARY);
+        BigDecimal divisor = right.movePointRight(scale).setScale(0, RoundingMode.UNNECESSARY);
+        boolean isShort = left.signum() != 0 && Math.max(dividend.precision(), divisor.precision()) <= EXACT_DIGITS;
+        String nearest = NumberOutput.toString(
+                isShort
+                        ? (double) dividend.longValue() / divisor.longValue()
+                        : left.divide(right, QUOTIENT_DIGITS).doubleValue(),
+                true);
+        if (!isFinite(nearest) || new BigDecimal(nearest).multiply(right).compareTo(left) != 0) onRounded.run();
         return nearest;
     }
 

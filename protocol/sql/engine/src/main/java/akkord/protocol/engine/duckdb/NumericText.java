@@ -75,6 +75,19 @@ public final class NumericText {
         return Decimals.isFinite(number) ? text : JsonText.quoted(text);
     }
 
+    /** Adds, subtracts or multiplies two results of {@link #text}. @param operation the operator and the right operand */
+    static String compute(String leftText, String operation) {
+        BigDecimal left = Decimals.parse(leftText);
+        BigDecimal right = Decimals.parse(operation.substring(1));
+        BigDecimal result =
+                switch (operation.charAt(0)) {
+                    case '+' -> left.add(right);
+                    case '-' -> left.subtract(right);
+                    default -> left.multiply(right);
+                };
+        return result.toPlainString();
+    }
+
     /** Divides two results of {@link #text} to as many digits as PostgreSQL does. */
     static String quotient(String dividendText, String divisorText) {
         BigDecimal dividend = Decimals.parse(dividendText);

@@ -190,7 +190,7 @@ final class ColumnNames {
             OperandTypes types) {}
 
     private ColumnNames(DuckSession duck, JsonNode query, Map<JsonNode, TopicTable> topics, Rules rules) {
-        arithmetic = new JsonArithmetic(duck, rules.types());
+        arithmetic = new JsonArithmetic(duck, rules.types(), origins);
         scales = new NumericScales(duck, arithmetic, origins, rules.types());
         numbersAsText = new NumbersAsText(duck, arithmetic, scales, origins, rules.types(), jsonNumbers::contains);
         quoted = new QuotedLiterals(duck, arithmetic, rules.types());
@@ -204,7 +204,7 @@ final class ColumnNames {
         this.rules = rules;
         outerColumns = new OuterColumns(query, rules.lateralAliases());
         setLiterals = new SetLiterals(duck);
-        types = new TypeNames(duck, origins, arithmetic);
+        types = new TypeNames(duck, origins, arithmetic, integerSums);
         this.duck = duck;
         this.topics = topics;
     }
@@ -225,6 +225,7 @@ final class ColumnNames {
                 names.hasDivision,
                 names.arithmetic.needsTypes() || names.quoted.hasLongTime(),
                 names.arithmetic.mayBeBinary(),
+                names.arithmetic.approximates(),
                 names.arithmetic.hasUntypedQuotient(),
                 names.quoted.mayRoundText(),
                 names.setLiterals,
@@ -239,6 +240,7 @@ final class ColumnNames {
             boolean hasDivision,
             boolean needsTypes,
             boolean mayBeBinary,
+            boolean approximates,
             boolean hasUntypedQuotient,
             boolean mayRoundText,
             SetLiterals setLiterals,
@@ -597,6 +599,14 @@ final class ColumnNames {
                 || operands(node).stream().anyMatch(jsonNumbers::contains)) jsonNumbers.add(node);
         column.ifPresent(found -> assign(node, found));
         column.ifPresent(found -> origins.add(node, found));
+        // In a live query, a reference to a topic's column is its own origin.
+        if (rules.isLive()
+                && column.isPresent()
+                && column.get().jsonb().sources().isEmpty()) {
+            types.addColumn(node, List.of());
+            for (TopicTable topic : topics.values())
+                integerSums.addField(topic, column.get().column(), node);
+        }
         if (node.path("subquery_type").asText().equals("SCALAR"))
             subqueries.getOrDefault(node.at("/subquery/node"), List.of()).forEach(found -> origins.add(node, found));
         if (!rules.isLegacy()) {
@@ -622,7 +632,9 @@ final class ColumnNames {
             if (rules.keepsFractions()) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
         }
         if (List.of(TreeDialect.TEXT, TreeDialect.OUTPUT).contains(Trees.functionName(node))
-                && jsonNumbers.contains(node.at("/children/0"))) expression.put("function_name", "pg_json_number_text");
+                && jsonNumbers.contains(node.at("/children/0"))
+                && arithmetic.of(node.at("/children/0")) != Representation.TEXT)
+            expression.put("function_name", "pg_json_number_text");
     }
 
     /** Handles the name of a table as a value, which is a row of its columns. */

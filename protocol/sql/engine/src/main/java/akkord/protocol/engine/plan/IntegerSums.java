@@ -25,14 +25,16 @@ final class IntegerSums {
 
     /** Notes a column of a topic or a table function. */
     void addColumn(JsonNode table, @Nullable TopicTable topic, JsonNode column) {
-        String name = column.path("alias").asText();
-        if (topic != null
-                && topic.fields().stream()
-                        .anyMatch(field -> field.type().sql().equals("DATE")
-                                && field.column().equals(name))) dates.add(column);
+        if (topic != null) addField(topic, column.path("alias").asText(), column);
         if (topic == null
                 && Trees.functionName(table.path("function")).equals("generate_series")
                 && areIntegers(Trees.operands(table.path("function")))) integers.add(column);
+    }
+
+    void addField(TopicTable topic, String name, JsonNode column) {
+        if (topic.fields().stream()
+                .anyMatch(field ->
+                        field.type().sql().equals("DATE") && field.column().equals(name))) dates.add(column);
     }
 
     /** Its operands must have been rewritten before. */
@@ -46,7 +48,7 @@ final class IntegerSums {
             integers.add(expression);
     }
 
-    private boolean areIntegers(List<JsonNode> values) {
+    boolean areIntegers(List<JsonNode> values) {
         return origins.of(values).stream()
                 .allMatch(value -> integers.contains(value)
                         || Trees.functionName(value).matches("pg_int4|ntile|postgres_.*array_length_.")
@@ -55,7 +57,7 @@ final class IntegerSums {
                                 .matches("INTEGER|SMALLINT"));
     }
 
-    private boolean isDate(JsonNode value) {
+    boolean isDate(JsonNode value) {
         return dates.contains(value)
                 || Trees.typeName(value.path("cast_type")).equalsIgnoreCase("date")
                 || Trees.functionName(value).matches("(make_)?date");

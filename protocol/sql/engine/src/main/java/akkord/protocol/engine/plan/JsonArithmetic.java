@@ -90,7 +90,7 @@ public final class JsonArithmetic {
     private static final String WHOLE = "pg_decimal_whole";
     private static final String FRACTIONAL = "pg_decimal_fractional";
     private static final String DIGITS = "pg_decimal_digits";
-    private static final String WIDENED = "pg_decimal_widened";
+    static final String WIDENED = "pg_decimal_widened";
     static final String NEAREST_DOUBLE = "pg_decimal_double";
 
     private static final Set<String> INTEGER_TYPES = Set.of("TINYINT", "SMALLINT", "INTEGER", "BIGINT", "HUGEINT");
@@ -120,15 +120,18 @@ public final class JsonArithmetic {
 
     private final DuckSession duck;
     private final OperandTypes types;
+    private final TimeArithmetic times;
     private final Map<JsonNode, JsonNode> boundTypes = new IdentityHashMap<>();
     private final Map<JsonNode, Representation> known = new IdentityHashMap<>();
     private boolean isBinary;
+    private boolean approximates;
     private boolean needsTypes;
     private boolean hasUntypedQuotient;
     private boolean hasLostTrack;
     private boolean computesWithUnknown;
 
-    JsonArithmetic(DuckSession duck, OperandTypes types) {
+    JsonArithmetic(DuckSession duck, OperandTypes types, Origins origins) {
+        times = new TimeArithmetic(duck, origins);
         this.types = types;
         this.duck = duck;
     }
@@ -210,10 +213,25 @@ public final class JsonArithmetic {
         return Trees.functionName(value).equals("pg_count_rounded") ? value.at("/children/0") : value;
     }
 
+    /** Returns the operator of a rewritten addition, subtraction or multiplication, and otherwise an empty text. */
+    static String exactOperator(JsonNode value) {
+        return switch (Trees.functionName(value)) {
+            case OPERATION ->
+                Trees.literal(value.at("/children/2"))
+                        .filter(operator -> operator.matches("[-+*]"))
+                        .orElse("");
+            case "pg_fraction_sum" -> "+";
+            case "pg_fraction_difference" -> "-";
+            case "pg_fraction_product" -> "*";
+            default -> "";
+        };
+    }
+
     /** Whether the expression is a rewritten division or average of {@code numeric} values. */
     static boolean isQuotient(JsonNode value) {
-        return Trees.functionName(value).equals(OPERATION)
-                && Trees.literal(value.at("/children/2")).orElse("").equals("/");
+        return Trees.functionName(value).equals(TimeArithmetic.QUOTIENT)
+                || (Trees.functionName(value).equals(OPERATION)
+                        && Trees.literal(value.at("/children/2")).orElse("").equals("/"));
     }
 
     /** Its operands must have been rewritten before. */
@@ -225,6 +243,7 @@ public final class JsonArithmetic {
         if (COMPUTES.matcher(function).matches())
             for (JsonNode operand : expression.path("children"))
                 computesWithUnknown |= of(operand).isLeftToDuckDb();
+        approximates |= isNumericFunction(expression) && !function.matches("\\^|pow|power");
         boolean isRemainder = Set.of("%", "mod").contains(function);
         if (of(expression) == Representation.JSON_DECIMAL) alignScales(alternatives(expression));
         List<JsonNode> operands = Trees.operands(expression);
@@ -235,7 +254,12 @@ public final class JsonArithmetic {
                         .anyMatch(type ->
                                 type == Representation.FLOAT || (type.isDecimalInDouble() && function.isEmpty())))
             operands.stream().filter(this::isDecimalLiteral).forEach(this::toDouble);
-        if (Trees.is(expression, "CAST")) rewriteCast(expression);
+        boolean hasKnownOperands = TimeArithmetic.isExtract(expression)
+                || operands.stream().map(this::of).noneMatch(Representation::isLeftToDuckDb);
+        if (hasKnownOperands && times.rewrite(expression)) {
+            set(expression, Representation.QUOTIENT);
+            if (function.equals("avg")) set(expression.at("/children/1"), Representation.EXACT);
+        } else if (Trees.is(expression, "CAST")) rewriteCast(expression);
         else if (function.equals("sum") && of(expression) == Representation.REAL)
             TreeDialect.wrap(duck, expression, "pg_float4");
         else if (Set.of("sum", "avg", "mean").contains(function)) rewriteAggregate(expression, function);
@@ -291,7 +315,10 @@ public final class JsonArithmetic {
         if (operands == Representation.EXACT || operands.isLeftToDuckDb()) hasUntypedQuotient = true;
         else if (isDiv || operands.isNumeric()) {
             String start = isDiv ? DIV + "(a, b, 'div', " : OPERATION + "(a, b, '/', ";
-            replaceCall(call, duck.parseExpression(start + duck.inexactCounter() + ")"));
+            replaceCall(
+                    call,
+                    duck.parseExpression(start
+                            + (times.isFromTime(call) ? TimeArithmetic.NO_COUNTER : duck.inexactCounter()) + ")"));
             if (!isDiv) set(call, Representation.QUOTIENT);
             return;
         }
@@ -334,13 +361,18 @@ public final class JsonArithmetic {
         return isBinary || (hasLostTrack && computesWithUnknown);
     }
 
+    /** Whether the query has a function that is {@code numeric} in PostgreSQL, and floating point here. */
+    boolean approximates() {
+        return approximates;
+    }
+
     /** Whether a division or an average was left to DuckDB, because the types of its operands are not known here. */
     boolean hasUntypedQuotient() {
         return hasUntypedQuotient;
     }
 
     /** Keeps the first two arguments without copying them, since the planner knows tables by their identity. */
-    private static void replaceCall(ObjectNode call, ObjectNode replacement) {
+    static void replaceCall(ObjectNode call, ObjectNode replacement) {
         for (int i = 0; i < 2; i++)
             replacement
                     .withArrayProperty("children")
@@ -407,8 +439,7 @@ public final class JsonArithmetic {
         if (isFloat(node)) return Representation.FLOAT;
         if (node.at("/value/type/id").asText().equals("DOUBLE")
                 || isNumericFunction(node)
-                || (Trees.functionName(node.at("/children/0")).equals("date_part")
-                        && node.at("/children/0").has(Trees.TYPE_NOTE))) return Representation.QUOTIENT;
+                || TimeArithmetic.isExtract(node)) return Representation.QUOTIENT;
         if (node.path(Trees.TYPE_NOTE).asText().equals("varchar")
                 && !node.at("/cast_type/type_info").has("child_type")) return Representation.VARCHAR;
         if (ImplicitRounding.isDecimal(node.path("cast_type")) || ImplicitRounding.isDecimal(node.at("/value/type")))

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Gives a {@code numeric} value its trailing zeros where it becomes a text or JSON. @param isJsonNumber such values have no trailing zeros */
+/** Gives a {@code numeric} value its trailing zeros where it becomes a text or JSON. @param isJsonNumber such values have trailing zeros only from {@code round} */
 record NumbersAsText(
         DuckSession duck,
         JsonArithmetic arithmetic,
@@ -46,11 +46,13 @@ record NumbersAsText(
 
     private void writeScalar(JsonNode value) {
         if (isNumeric(value)) writeNumber(value, false);
+        else if (isRounded(value)) writeRounded(value);
         else if (arithmetic.of(value).isFloat()) TreeDialect.wrap(duck, (ObjectNode) value, TreeDialect.TEXT);
     }
 
     private void write(JsonNode value, boolean asJson) {
         if (isNumeric(value)) writeNumber(value, asJson);
+        else if (!asJson && isRounded(value)) writeRounded(value);
         else if (Trees.functionName(value).equals("row") && !origins.isGrouped(value))
             value.path("children").forEach(field -> write(field, asJson));
         else if (isArray(value)) {
@@ -62,6 +64,15 @@ record NumbersAsText(
             else if (elements.size() == 1) write(elements.get(0), asJson);
             else writeComputed(value, asJson);
         } else if (arithmetic.of(value) == Representation.OTHER) writeComputed(value, asJson);
+    }
+
+    private boolean isRounded(JsonNode value) {
+        return !arithmetic.of(value).isText() && scales.roundedDigits(value) > 0;
+    }
+
+    private void writeRounded(JsonNode value) {
+        TreeDialect.wrap(duck, (ObjectNode) value, "pg_numeric_text", Integer.toString(scales.roundedDigits(value)));
+        arithmetic.set(value, Representation.TEXT);
     }
 
     private boolean isNumeric(JsonNode value) {
@@ -90,6 +101,12 @@ record NumbersAsText(
 
     private void writeNumber(JsonNode value, boolean asJson) {
         ObjectNode number = (ObjectNode) value;
+        // The digits of a quotient are known only in its text, so the operations around it take texts too.
+        boolean takesTexts = !asJson
+                && !origins.isGrouped(value)
+                && !scales.isFixed(value)
+                && Trees.any(value, JsonArithmetic::isQuotient);
+        String operator = JsonArithmetic.exactOperator(value);
         if (JsonArithmetic.isQuotient(value)
                 && !origins.isGrouped(value)
                 && (!asJson || (scales.isFixed(value.at("/children/0")) && scales.isFixed(value.at("/children/1"))))) {
@@ -98,6 +115,11 @@ record NumbersAsText(
             TreeDialect.call(number, "akkord_quotient");
             number.putArray("children").addAll(operands);
             if (asJson) TreeDialect.wrap(duck, number, JsonbDialect.VALUE);
+        } else if (takesTexts && !operator.isEmpty()) {
+            Trees.operands(value).subList(0, 2).forEach(operand -> writeNumber(operand, false));
+            JsonArithmetic.replaceCall(number, duck.parseExpression("pg_numeric_operation(a, b, '" + operator + "')"));
+        } else if (takesTexts && Trees.operation(value).matches("CASE_EXPR|OPERATOR_COALESCE")) {
+            Trees.operands(value).forEach(operand -> writeNumber(operand, false));
         } else {
             ObjectNode scale = scales.argumentFor(value);
             TreeDialect.wrap(duck, number, asJson ? "pg_numeric_json" : "pg_numeric_text");

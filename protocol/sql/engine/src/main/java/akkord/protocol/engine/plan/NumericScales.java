@@ -1,5 +1,6 @@
 package akkord.protocol.engine.plan;
 
+import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.NumericText;
 import akkord.protocol.engine.duckdb.ResultType;
@@ -30,6 +31,7 @@ final class NumericScales {
     static final Set<String> UNKNOWN = fixed(NumericText.UNKNOWN);
     private static final Set<String> SHORTEST = Set.of(NumericText.SHORTEST);
     private static final int LITERALS_MAX = 64;
+    private static final int ROUNDED_DIGITS_MAX = 6;
 
     private final DuckSession duck;
     private final JsonArithmetic arithmetic;
@@ -37,6 +39,9 @@ final class NumericScales {
     private final OperandTypes types;
     private final Map<JsonNode, Set<String>> candidates = new IdentityHashMap<>();
     private final Map<JsonNode, Supplier<ObjectNode>> formulas = new IdentityHashMap<>();
+
+    /** The digits that calls of {@code round} and {@code trunc} ask for. */
+    private final Map<JsonNode, Integer> roundings = new IdentityHashMap<>();
 
     NumericScales(DuckSession duck, JsonArithmetic arithmetic, Origins origins, OperandTypes types) {
         this.duck = duck;
@@ -121,6 +126,9 @@ final class NumericScales {
         else if (!operands.isEmpty()) followOperation(node, operation, operands);
         ObjectNode written = Trees.object().setAll(node);
         rewrite.accept(node);
+        if (operation.matches("CASE_EXPR|OPERATOR_COALESCE|greatest|least")
+                && arithmetic.of(node) == Representation.NUMERIC) widen(operands);
+        if (operation.matches("greatest|least")) formulas.put(node, () -> firstEqual(written, operands));
         if (operation.equals("sum")) followSum(node, written);
         else if (operation.equals("avg") && JsonArithmetic.isQuotient(node)) followSum(node.at("/children/0"), written);
         // An average or a quotient of floating-point numbers has no scale.
@@ -138,6 +146,8 @@ final class NumericScales {
             case "floor", "ceil", "ceiling", "sign", "div" -> set(node, fixed(0));
             case "round", "trunc" -> {
                 JsonNode digits = node.at("/children/1/value/value");
+                if (digits.asInt() <= ROUNDED_DIGITS_MAX
+                        && !arithmetic.of(first).isFloat()) roundings.put(node, digits.asInt());
                 set(node, operands.size() == 1 || digits.canConvertToInt() ? fixed(digits.asInt()) : UNKNOWN);
                 if (operands.size() > 1) formulas.put(node, () -> call("greatest(0, 0)", Trees.copy(operands.get(1))));
             }
@@ -234,6 +244,44 @@ final class NumericScales {
                                 : Math.max(NumericText.digits(a), NumericText.digits(b))));
         set(node, scales);
         formulas.put(node, () -> call(isProduct ? "a + b" : "greatest(a, b)", scaleOf(left), scaleOf(right)));
+    }
+
+    /** DuckDB would round all alternatives to the smallest scale that a decimal of 38 digits has among them. */
+    private void widen(List<JsonNode> alternatives) {
+        int largest = alternatives.stream().mapToInt(this::largestScale).max().orElse(0);
+        for (JsonNode value : alternatives)
+            if (largest <= ResultType.BARE_NUMERIC_SCALE
+                    && largestScale(value) < largest
+                    && arithmetic.of(value) == Representation.NUMERIC
+                    && !Trees.is(value, "CONSTANT"))
+                TreeDialect.wrap(duck, (ObjectNode) value, JsonArithmetic.WIDENED, "0." + "0".repeat(largest));
+    }
+
+    private int largestScale(JsonNode value) {
+        return of(value).stream().mapToInt(NumericText::digits).max().orElse(0);
+    }
+
+    /** Returns n if the value comes from {@code round(x, n)}, and otherwise 0. */
+    int roundedDigits(JsonNode value) {
+        List<Integer> digits = origins.of(List.of(value)).stream()
+                .map(origin -> roundings.getOrDefault(origin, 0))
+                .distinct()
+                .toList();
+        return digits.size() == 1 ? digits.get(0) : 0;
+    }
+
+    /** Returns the scale of the first value that equals the result. */
+    private ObjectNode firstEqual(ObjectNode result, List<JsonNode> values) {
+        ObjectNode first = duck.parseExpression("coalesce(0, 0)");
+        first.putArray("children")
+                .addAll(values.stream()
+                        .map(value -> call(
+                                "pg_scale_if_equal(0, 0, 0)",
+                                Trees.copy(value),
+                                ((ObjectNode) Trees.copy(result)).put("alias", ""),
+                                scaleOf(value)))
+                        .toList());
+        return first;
     }
 
     /** A sum has the largest scale of its addends. */

@@ -71,7 +71,12 @@ final class Origins {
             else if (CHOOSES_ANY.matcher(Trees.operation(value)).matches()) collect(Trees.operands(value), seen, found);
             else if (CHOOSES_FIRST.matcher(Trees.operation(value)).matches())
                 collect(
-                        Stream.of(value.at("/children/0"), value.path("default_expr"))
+                        Stream.of(
+                                        value.at("/children/0"),
+                                        value.at(
+                                                value.at("/children/2").isObject() && Trees.is(value, "WINDOW")
+                                                        ? "/children/2"
+                                                        : "/default_expr"))
                                 .filter(JsonNode::isObject)
                                 .toList(),
                         seen,

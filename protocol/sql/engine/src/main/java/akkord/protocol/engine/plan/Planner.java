@@ -75,6 +75,7 @@ public final class Planner {
     private boolean roundsDecimals;
     private boolean mayDivideDecimals;
     private boolean needsTypes;
+    private boolean hasPathAsKey;
     private OperandTypes operandTypes;
 
     public Planner(DuckSession duck, Topics topics, RunStatement statement, EngineSetup setup) {
@@ -210,6 +211,7 @@ public final class Planner {
     }
 
     private ColumnNames.Findings resolve(ObjectNode query, Map<JsonNode, TopicTable> tables) {
+        hasPathAsKey = Trees.any(query, node -> node.has(TreeDialect.PATH_NOTE));
         ColumnNames.Findings found = ColumnNames.resolve(
                 duck,
                 query,
@@ -287,6 +289,16 @@ public final class Planner {
             notices.add(SqlNotice.newBuilder()
                     .setMessage(
                             "the statement combines numeric values of different scales, and rounds them to a smaller scale; cast them to one type, such as numeric(38, 12), to keep their digits")
+                    .build());
+        if (hasPathAsKey)
+            notices.add(SqlNotice.newBuilder()
+                    .setMessage(
+                            "after a json value, an arrow reads a text such as '$.a' as a key; to follow a path, write json_extract(value, '$.a') or json_extract_string")
+                    .build());
+        if (resolved.filter(ColumnNames.Findings::approximates).isPresent())
+            notices.add(SqlNotice.newBuilder()
+                    .setMessage(
+                            "a root, a logarithm, exp or a statistic of exact numbers is computed in double precision, and may be rounded; cast its argument to float8 to accept the rounding")
                     .build());
         return notices;
     }

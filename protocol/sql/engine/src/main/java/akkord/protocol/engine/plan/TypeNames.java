@@ -25,20 +25,30 @@ import java.util.stream.Stream;
 /** Finds PostgreSQL's types for {@code pg_typeof}, and for the columns of a result that are otherwise sent as JSON. */
 final class TypeNames {
     private static final Pattern HAS_FIXED_TYPE = Pattern.compile(
-            "(COMPARE|CONJUNCTION)_.*|OPERATOR_(NOT|IS_.*)|!?~~\\*?|bool_(and|or)|count(_star)?|row_number|(dense_)?rank|pg_int4|random"
+            "(COMPARE|CONJUNCTION)_.*|OPERATOR_(NOT|IS_.*)|!?~~\\*?|bool_(and|or)|count(_star)?|row_number|(dense_)?rank|pg_int4|random|pg_(float8|(milli)?seconds|decimal_mean)|strftime|sqrt|ln|log|pg_finite|stddev|date|[lr]pad"
                     + "|lower|upper|concat(_ws)?|[lrb]?trim|replace|md5|string_agg|pg_text|row|pg_to_json|pg_jsonb(_array|_concatenate)?"
                     + "|pg_json_(member.*|build_.*|unquoted|.*pairs|array_elements.*)|postgres_.*_length_\\d|starts_with|regexp_matches|now|age|timezone|to_timestamp|make_(date|time.*)|gen_random_uuid");
     private static final Pattern TYPED_BY_OPERANDS = Pattern.compile(
-            "[-+*/%]|//|\\|\\||abs|ARRAY_(CONSTRUCTOR|EXTRACT)|list_value|array_agg|unnest|pg_subscript");
+            "[-+*/%]|//|\\|\\||abs|ARRAY_(CONSTRUCTOR|EXTRACT)|list_value|array_agg|unnest|pg_subscript|sum|pg_(integer_)?addend");
     private static final Pattern NESTS_ONLY_IN_DUCKDB = Pattern.compile(
             "list(_.*)?|struct_.*|map_.*|array_(value|zip|transform|apply|filter)|from_json.*|json_(extract|transform.*|keys)|regexp_extract.*");
+
+    private static final Set<Representation> SHOWS_TYPE = Set.of(
+            Representation.NUMERIC,
+            Representation.JSON_EXACT,
+            Representation.JSON_DECIMAL,
+            Representation.JSON_DOUBLE,
+            Representation.FLOAT,
+            Representation.TEXT);
 
     private final DuckSession duck;
     private final Origins origins;
     private final JsonArithmetic arithmetic;
+    private final IntegerSums integers;
     private final Map<JsonNode, List<JsonNode>> columns = new IdentityHashMap<>();
 
-    TypeNames(DuckSession duck, Origins origins, JsonArithmetic arithmetic) {
+    TypeNames(DuckSession duck, Origins origins, JsonArithmetic arithmetic, IntegerSums integers) {
+        this.integers = integers;
         this.duck = duck;
         this.origins = origins;
         this.arithmetic = arithmetic;
@@ -55,7 +65,6 @@ final class TypeNames {
             String operand = in.peek(-2).text();
             hasHiddenType |= in.peek(0)
                             .isAny(
-                                    "varchar",
                                     "char",
                                     "character",
                                     "bpchar",
@@ -83,9 +92,30 @@ final class TypeNames {
             Trees.replace(call, duck.parseExpression("pg_unknown_type()"));
             return;
         }
-        if (!argument.isJsonNumber() && !hasSameType(List.of(value), Sets.newIdentityHashSet())) throw refusal();
+        Set<JsonNode> parts = Sets.newIdentityHashSet();
+        boolean isInteger = integers.areIntegers(List.of(value));
+        boolean isNumeric = arithmetic.of(value) == Representation.QUOTIENT && !Trees.any(value, this::roundsInteger);
+        boolean isVarchar = value.path(Trees.TYPE_NOTE).asText().equals("varchar");
+        if (!(argument.isJsonNumber() || isInteger || isNumeric || isVarchar || hasSameType(List.of(value), parts)))
+            throw refusal();
         TreeDialect.call(call, "typeof");
+        if (parts.stream().anyMatch(part -> Trees.functionName(part).equals("sum"))) rename(call, "HUGEINT", "BIGINT");
         TreeDialect.wrap(duck, call, "akkord_type_name", "'" + (argument.jsonb().kind() != Kind.OTHER) + "'");
+        if (isInteger) rename(call, "bigint", "integer");
+        if (isNumeric) rename(call, "double precision", "numeric");
+        if (isVarchar) rename(call, "text", "character varying");
+    }
+
+    private void rename(ObjectNode typeName, String from, String to) {
+        TreeDialect.wrap(duck, typeName, "replace", "'" + from + "'");
+        typeName.withArrayProperty("children").add(duck.parseExpression("'" + to + "'"));
+    }
+
+    /** Such a call gives {@code double precision} in PostgreSQL. */
+    private boolean roundsInteger(JsonNode call) {
+        return Trees.functionName(call).matches("round|trunc|sign|floor|ceil|ceiling")
+                && call.path("children").size() == 1
+                && arithmetic.of(call.at("/children/0")) == Representation.EXACT;
     }
 
     /** Whether DuckDB is known to give the values the type that PostgreSQL gives them. */
@@ -107,12 +137,14 @@ final class TypeNames {
         if (calls != null) return hasSameType(calls, seen);
         if (operation.equals("date_trunc")) return isTime(source.at("/children/1"));
         if (Trees.is(source, "COLUMN_REF")) return isTime(source) || arithmetic.of(source) != Representation.OTHER;
-        if (arithmetic.of(source) == Representation.QUOTIENT) return false;
+        if (arithmetic.of(source) == Representation.QUOTIENT
+                || source.path(Trees.TYPE_NOTE).asText().equals("varchar")) return false;
+        if (SHOWS_TYPE.contains(arithmetic.of(source)) && !Trees.any(source, this::roundsInteger)) return true;
         // The difference of two dates is a bigint in DuckDB.
         if (operation.equals("-")
                 && arithmetic.of(source.at("/children/1")) == Representation.OTHER
                 && source.path("children").size() == 2)
-            return Trees.operands(source).stream().anyMatch(TypeNames::isTime);
+            return Trees.operands(source).stream().anyMatch(this::isTime);
         return Trees.is(source, "CAST")
                 || Trees.is(source, "PARAMETER")
                 || source.path("subquery_type").asText().matches("EXISTS|ANY")
@@ -120,7 +152,16 @@ final class TypeNames {
                 || (TYPED_BY_OPERANDS.matcher(operation).matches() && hasSameType(Trees.operands(source), seen));
     }
 
-    private static boolean isTime(JsonNode value) {
+    /** Whether an operand of date arithmetic is known to be a time or an interval, and not a date. */
+    private boolean isTime(JsonNode operand) {
+        return origins.of(List.of(operand)).stream()
+                .allMatch(value -> showsTime(value)
+                        || (List.of().equals(columns.get(value))
+                                && arithmetic.of(value) == Representation.OTHER
+                                && !integers.isDate(value)));
+    }
+
+    private static boolean showsTime(JsonNode value) {
         String type = value.at("/cast_type/type_info/expr/type_name")
                 .asText(value.at("/cast_type/id").asText());
         return type.matches("(?i)interval|time.*") || Trees.columnName(value).equals("_timestamp");
