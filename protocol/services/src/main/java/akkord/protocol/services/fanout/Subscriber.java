@@ -50,6 +50,11 @@ public final class Subscriber implements AutoCloseable {
         }
     }
 
+    /** Drops the records that {@link #poll} would give now. */
+    public void skipDue() {
+        fanOut.run(rules -> rules.skipDue(inbox));
+    }
+
     /** Reads a polled record again. Completes with null if it was deleted or lost. */
     public CompletionStage<@Nullable LogRecord> read(TopicIdPartition partition, EpochOffset offset) {
         return fanOut.read(partition, offset);

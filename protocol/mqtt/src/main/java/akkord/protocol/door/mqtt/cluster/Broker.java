@@ -416,6 +416,13 @@ public final class Broker {
         return readIndex.await(state.isSpread() ? names : List.of());
     }
 
+    /** See {@link ReadIndex#acknowledgedEnds}. Gives the node's heads if the ends cannot be found, or values have no order. */
+    public CompletableFuture<Map<TopicIdPartition, EpochOffset>> acknowledgedEnds() {
+        if (settings.orderedPartitionsMax() == 0 || !state.isSpread() || !metadata.isConfirmed())
+            return CompletableFuture.completedFuture(fanOut.heads());
+        return readIndex.acknowledgedEnds(fanOut::heads, fanOut::sync).exceptionally(failure -> fanOut.heads());
+    }
+
     private boolean isMoveDue() {
         return !state.isSpread() && metadata.image().allows(Feature.MQTT_SHARDS);
     }

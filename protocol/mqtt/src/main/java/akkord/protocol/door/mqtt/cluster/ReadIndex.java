@@ -9,6 +9,7 @@ import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.TopicCalls.Bounds;
+import akkord.protocol.services.fanout.core.PartitionLanes;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -86,6 +87,38 @@ final class ReadIndex {
     /** As {@link #await}, for all MQTT topics. */
     CompletableFuture<Void> awaitAll() {
         return awaitTopics(Routes::possibleTopics);
+    }
+
+    /**
+     * Finds a reader's position after all records that are acknowledged now, in the partitions that have leaders.
+     *
+     * @param sync brings the reader's heads to the leaders' high watermarks, and past open transactions
+     */
+    CompletableFuture<Map<TopicIdPartition, EpochOffset>> acknowledgedEnds(
+            Supplier<Map<TopicIdPartition, EpochOffset>> heads, Supplier<CompletionStage<Void>> sync) {
+        return awaitAll().thenCompose(found -> {
+            Map<TopicIdPartition, EpochOffset> ends = knownEnds();
+            Map<TopicIdPartition, EpochOffset> read = heads.get();
+            if (PartitionLanes.hasReached(read, ends)) return completedFuture(read);
+            return sync.get().thenApply(synced -> {
+                heads.get().forEach((lane, head) -> ends.merge(lane, head, EpochOffset::later));
+                return ends;
+            });
+        });
+    }
+
+    private Map<TopicIdPartition, EpochOffset> knownEnds() {
+        Map<TopicIdPartition, EpochOffset> ends = new HashMap<>();
+        for (String name : source.routes().possibleTopics()) {
+            TopicImage topic = source.topic(name);
+            if (topic == null || topic.partitions().size() > partitionsMax) continue;
+            for (int number = 0; number < topic.partitions().size(); number++) {
+                TopicIdPartition id = new TopicIdPartition(topic.id(), number);
+                if (topic.partitions().get(number).hasLeader())
+                    ends.put(id, new EpochOffset(known.last(id) + 1, EpochOffset.NO_EPOCH));
+            }
+        }
+        return ends;
     }
 
     @SuppressWarnings("ReferenceEquality") // each change makes new routes

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,6 +32,7 @@ final class ClientSubscribing implements Subscribing {
     private final ConnectionLoop loop;
     private final int prefetch;
     private @Nullable Subscriber subscriber;
+    private @Nullable Subscriber probing;
     private @Nullable Queues queues;
     private @Nullable SystemSubscriptions system;
     private @Nullable LogSubscriptions logs;
@@ -74,6 +76,39 @@ final class ClientSubscribing implements Subscribing {
         for (String filter : filters) if (TopicFilters.isLog(filter)) ofLogs.add(filter);
         CompletionStage<Void> synced = broker.fanOut().sync();
         synced.runAfterBothAsync(ofLogs.isEmpty() ? synced : logs().prepare(ofLogs), done, loop);
+    }
+
+    @Override
+    public Probe probe(List<String> filters, Runnable onReady) {
+        Subscriber own = broker.fanOut().subscribe(() -> loop.execute(onReady));
+        probing = own;
+        filters.forEach(own::add);
+        return new Probe() {
+            @Override
+            public void skipDue() {
+                own.skipDue();
+            }
+
+            @Override
+            public boolean hasReached(Map<TopicIdPartition, EpochOffset> goal) {
+                return own.unreached(goal).isEmpty();
+            }
+
+            @Override
+            public Map<TopicIdPartition, EpochOffset> close() {
+                Map<TopicIdPartition, EpochOffset> last = own.position();
+                own.close();
+                probing = null;
+                return last;
+            }
+        };
+    }
+
+    @Override
+    public void findEnds(Consumer<Map<TopicIdPartition, EpochOffset>> done) {
+        CompletableFuture<Map<TopicIdPartition, EpochOffset>> ends = broker.acknowledgedEnds();
+        if (ends.isDone()) done.accept(ends.join());
+        else ends.thenAccept(found -> loop.execute(() -> done.accept(found)));
     }
 
     @Override
@@ -241,6 +276,7 @@ final class ClientSubscribing implements Subscribing {
         if (isClosed) return;
         isClosed = true;
         if (subscriber != null) subscriber.close();
+        if (probing != null) probing.close();
         members.values().forEach(ShareMember::abandon);
         if (queues != null) queues.close();
         if (system != null) system.close();

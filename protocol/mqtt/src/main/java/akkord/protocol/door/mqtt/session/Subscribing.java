@@ -25,6 +25,16 @@ public interface Subscribing {
      */
     record SharedDelivery(String filter, Message message, boolean isRetained, Runnable acknowledge) {}
 
+    /** A temporary reader that begins at the {@link Subscribing#heads}, and drops its messages in the order of delivery. */
+    interface Probe {
+        void skipDue();
+
+        boolean hasReached(Map<TopicIdPartition, EpochOffset> goal);
+
+        /** Returns the last position. */
+        Map<TopicIdPartition, EpochOffset> close();
+    }
+
     /** Why the client may not subscribe to a valid filter, which may be shared. */
     @Nullable
     Reason refusal(String filter);
@@ -38,6 +48,12 @@ public interface Subscribing {
 
     /** Precedes a SUBSCRIBE. Waits until the {@link #heads} have passed all messages that are committed now. */
     void prepare(List<String> filters, Runnable done);
+
+    /** At most one probe is open. {@code onReady} runs when it may have further messages. */
+    Probe probe(List<String> filters, Runnable onReady);
+
+    /** Gives a position after all records that are acknowledged now, perhaps inside this call. */
+    void findEnds(Consumer<Map<TopicIdPartition, EpochOffset>> done);
 
     /** Continues a subscription to a plain topic, whose messages come from {@link #pollShared}. */
     void resumeLog(String filter, Map<TopicIdPartition, EpochOffset> position);

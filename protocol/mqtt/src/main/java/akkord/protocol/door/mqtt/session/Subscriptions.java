@@ -23,9 +23,11 @@ import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.fanout.core.PartitionLanes;
 import akkord.protocol.services.fanout.core.SharedRecord;
 import akkord.protocol.services.fanout.core.SmallMaps;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +72,9 @@ final class Subscriptions {
 
     /** The subscriptions whose retained messages are due and that no search has yet, in the order of subscribing. */
     private Map<String, Subscription> retainedDue = Map.of();
+
+    /** The filters that wait for their {@link StartSearch}. Until it ends, nothing is polled and checkpoints leave them out. */
+    private Set<String> starting = Set.of();
 
     private @Nullable RetainedSearch search;
     private @Nullable RetainedCheck check;
@@ -138,7 +143,10 @@ final class Subscriptions {
             if (TopicFilters.isLog(each.filter)) each.start = source.logPosition(each.filter);
             else if (!each.isShared()) each.start = left.computeIfAbsent(each.start, start -> beyond(start, position));
         if (checkpoints == null) checkpoints = new SubscriptionCheckpoints();
-        checkpoints.store(byFilter, stored, allowsChanges);
+        checkpoints.store(
+                starting.isEmpty() ? byFilter : Maps.filterKeys(byFilter, filter -> !starting.contains(filter)),
+                stored,
+                allowsChanges);
         if (!checkpoints.hasWhole()) checkpoints = null;
         if (parts.outbox().isPersistent()) stored.addAllPosition(Offsets.stored(position));
     }
@@ -199,6 +207,30 @@ final class Subscriptions {
         if (firstRefusal != null) parts.link().log(firstRefusal);
         ServerPacket ack =
                 new ServerPacket.SubAck(packet.packetId(), codes, firstRefusal == null ? "" : firstRefusal.text());
+        boolean isChange = hasChanged;
+        findStart(added, () -> finishSubscribe(packet, ack, isChange, done));
+    }
+
+    private void findStart(List<Subscription> added, Runnable done) {
+        List<String> filters = new ArrayList<>(added.size());
+        for (Subscription each : added)
+            if (!each.isShared() && !TopicFilters.isLog(each.filter)) filters.add(each.filter);
+        if (filters.isEmpty()) {
+            done.run();
+            return;
+        }
+        starting = new HashSet<>(filters);
+        StartSearch next = new StartSearch(parts, start -> {
+            starting = Set.of();
+            Map<TopicIdPartition, EpochOffset> unread = beyond(start, position());
+            for (String filter : filters) Objects.requireNonNull(byFilter.get(filter)).start = unread;
+            done.run();
+            parts.advance().run();
+        });
+        next.begin(filters);
+    }
+
+    private void finishSubscribe(ClientPacket.Subscribe packet, ServerPacket ack, boolean hasChanged, Runnable done) {
         skipEmptySearches(packet.filters());
         boolean hasShared = hasShared(packet.filters());
         boolean needsCheckpoint = hasChanged || hasRetainedDue();
@@ -250,7 +282,7 @@ final class Subscriptions {
             leaderCheck = LeaderCheck.NONE;
             releaseHeldBack();
         }
-        if (retainedSyncs > 0 || steps >= STEPS_PER_TURN) return null;
+        if (retainedSyncs > 0 || !starting.isEmpty() || steps >= STEPS_PER_TURN) return null;
         WithMessage next = nextRetained();
         if (search == null) searchPosition = Map.of();
         if (next != null || hasRetainedDue()) return next;

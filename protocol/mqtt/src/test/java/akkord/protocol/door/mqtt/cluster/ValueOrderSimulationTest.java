@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * are cut off from the metadata, and a route appears. A Kafka client writes values too, with a clock that is unrelated to the nodes'.
  * Some histories have large topics, subscribers that read only the backlog, or memory for one record.
  * Each node's subscriber must get a value after all those that were acknowledged before it was sent.
+ * A subscription that begins after a value must also begin after all those.
  */
 class ValueOrderSimulationTest {
 
@@ -79,7 +80,8 @@ class ValueOrderSimulationTest {
         DELIVERS_DIRECT_RECORDS_AT_ONCE,
         DELIVERS_DIRECT_RECORDS_WITH_OLD_ENDS,
         IGNORES_EMPTY_HEADER,
-        ORDERS_ONLY_SMALL_TOPICS
+        ORDERS_ONLY_SMALL_TOPICS,
+        STARTS_AT_HEADS
     }
 
     @Test
@@ -161,6 +163,8 @@ class ValueOrderSimulationTest {
         /** By value: how many values were acknowledged when it was sent. */
         final List<Integer> olderCounts = new ArrayList<>();
 
+        final List<Map<TopicIdPartition, EpochOffset>> starts = new ArrayList<>();
+
         History(long seed, Fault fault) {
             random = new Random(new Random(seed).nextLong());
             this.fault = fault;
@@ -185,7 +189,9 @@ class ValueOrderSimulationTest {
                 else if (choice < 15) node.cutOffOrReconnect();
                 else if (choice < 45) node.read(log);
                 else if (choice < 52 && hasKafkaClient) node.produce(step);
+                else if (choice < 55) node.beginProbe();
                 else runTask();
+                if (log.leader == PartitionImage.NO_LEADER) for (Node each : nodes) each.hasProbedOutage = true;
             }
             for (Log log : logs) if (log.leader == PartitionImage.NO_LEADER) log.changeLeader(0);
             for (Node node : nodes) node.oldMetadata.clear();
@@ -197,7 +203,20 @@ class ValueOrderSimulationTest {
             }
             runTasksUntil(tasks::isEmpty);
             return nodes.stream()
-                    .allMatch(node -> node.received.size() == olderCounts.size() && isInOrder(node.received));
+                            .allMatch(node -> node.received.size() == olderCounts.size()
+                                    && isInOrder(node.received)
+                                    && node.probe == null)
+                    && starts.stream().allMatch(this::isConsistent);
+        }
+
+        private boolean isConsistent(Map<TopicIdPartition, EpochOffset> start) {
+            List<Integer> skipped = logs.subList(0, 2 * partitions).stream()
+                    .flatMap(log -> log.records.stream()
+                            .limit(start.getOrDefault(log.id, EpochOffset.ZERO).offset()))
+                    .map(record -> Integer.valueOf(record.valueOrEmpty().toStringUtf8()))
+                    .toList();
+            return skipped.stream()
+                    .allMatch(value -> skipped.containsAll(acknowledged.subList(0, olderCounts.get(value))));
         }
 
         private void runTasksUntil(BooleanSupplier isDone) {
@@ -247,6 +266,14 @@ class ValueOrderSimulationTest {
         @Nullable
         Inbox inbox;
 
+        @Nullable
+        Inbox probe;
+
+        @Nullable
+        Map<TopicIdPartition, EpochOffset> probeGoal;
+
+        boolean hasProbedOutage;
+
         final Map<Log, Integer> heads = new HashMap<>();
         final List<Integer> received = new ArrayList<>();
         CompletableFuture<Void> lastRound = completedFuture(null);
@@ -271,6 +298,31 @@ class ValueOrderSimulationTest {
         void subscribe() {
             inbox = dispatcher.resume(Map.of(), List.of(NAME), this::poll);
             dispatch();
+        }
+
+        /** Looks for the start of a new subscription, as a session does. */
+        void beginProbe() {
+            if (history.fault == Fault.STARTS_AT_HEADS) history.starts.add(dispatcher.heads());
+            if (probe != null) return;
+            Inbox own = dispatcher.open(() -> dispatcher.skipDue(Objects.requireNonNull(probe)));
+            dispatcher.addFilter(own, NAME);
+            probe = own;
+            hasProbedOutage = history.logs.stream().anyMatch(log -> log.leader == PartitionImage.NO_LEADER);
+            index.acknowledgedEnds(dispatcher::heads, history::later).thenAccept(ends -> {
+                probeGoal = ends;
+                history.tasks.add(this::dispatch);
+            });
+        }
+
+        private void endProbeAtGoal() {
+            if (probe == null
+                    || probeGoal == null
+                    || !dispatcher.unreached(probe, probeGoal).isEmpty()) return;
+            // The end of a partition without a leader is unknown.
+            if (!hasProbedOutage) history.starts.add(dispatcher.position(probe));
+            dispatcher.close(probe);
+            probe = null;
+            probeGoal = null;
         }
 
         /** Writes as a Kafka client, which may copy the headers of a retained message. */
@@ -324,6 +376,7 @@ class ValueOrderSimulationTest {
 
         private void dispatch() {
             dispatcher.takeReady().forEach(Runnable::run);
+            endProbeAtGoal();
             if (dispatcher.takeLookup())
                 findEnds()
                         .thenAccept(ends -> history.tasks.add(() -> {

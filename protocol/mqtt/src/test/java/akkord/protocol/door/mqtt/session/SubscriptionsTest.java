@@ -94,10 +94,13 @@ class SubscriptionsTest {
             case "send" -> sent.add(arguments[0]);
             case "syncRetained" -> ((Runnable) arguments[0]).run();
             case "searchRetained" -> ((Consumer<Object>) arguments[2]).accept(retained.read("lamp"));
+            case "findEnds" -> ((Consumer<Object>) arguments[0]).accept(Map.of());
             default -> {}
         }
         return switch (method.getName()) {
-            case "heads", "position" -> Map.of();
+            case "heads", "position", "close" -> Map.of();
+            case "probe" -> Reflection.newProxy(Subscribing.Probe.class, this::answer);
+            case "hasReached" -> true;
             case "retainedEnd" -> 0L;
             case "withoutRetained" -> retained.mayMatch("lamp") ? List.of() : List.of("lamp");
             default -> null;

@@ -68,6 +68,27 @@ final class Cluster {
         checkTables();
     }
 
+    /** Two values go to different partitions at some step of a client's SUBSCRIBE. Its node reads the newer one first. */
+    void subscribeDuringWrites() {
+        hasFailingWrites = false;
+        Client client = clients.get(0);
+        Node node = nodes.get(0);
+        node.hasSlowReads = true;
+        client.connect(node);
+        while (!client.isConnected) world.check(world.step(), client.id, "gets no CONNACK");
+        for (int steps = world.random.nextInt(20); steps > 0; steps--) world.step();
+        boolean wasSubscribed = client.isSubscribed;
+        logs.appendAfterOtherPartition(Client.message("live/level", "older", 1, false), 0);
+        logs.appendAfterOtherPartition(Client.message("live/level", "newer", 1, false), 1);
+        node.readMessages(List.of(Logs.PARTITIONS.get(1)));
+        if (world.oneIn(2)) client.lose();
+        world.settle();
+        calmDown();
+        world.check(client.isIdle(), client.id, "is not served although nothing fails");
+        String last = client.lastPayloads.get("live/level");
+        world.check(last == null ? !wasSubscribed : last.equals("newer"), client.id, "ends with", String.valueOf(last));
+    }
+
     private void disturb() {
         Client client = world.anyOf(clients);
         Node node = world.anyOf(nodes);

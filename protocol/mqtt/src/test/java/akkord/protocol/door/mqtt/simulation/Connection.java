@@ -396,6 +396,43 @@ final class Connection implements ClientLink, StateLog, Publishing {
             });
         }
 
+        /** The probe never reports, so the session's timer must suffice. */
+        @Override
+        public Probe probe(List<String> filters, Runnable onReady) {
+            Inbox own = node.dispatcher.open(() -> {});
+            for (String filter : filters) node.dispatcher.addFilter(own, filter);
+            return new Probe() {
+                @Override
+                public void skipDue() {
+                    node.dispatcher.skipDue(own);
+                }
+
+                @Override
+                public boolean hasReached(Map<TopicIdPartition, EpochOffset> goal) {
+                    return node.dispatcher.unreached(own, goal).isEmpty();
+                }
+
+                @Override
+                public Map<TopicIdPartition, EpochOffset> close() {
+                    Map<TopicIdPartition, EpochOffset> last = node.dispatcher.position(own);
+                    node.dispatcher.close(own);
+                    return last;
+                }
+            };
+        }
+
+        /** A node without slow reads takes all partitions in one step, so its heads are a consistent cut. */
+        @Override
+        public void findEnds(Consumer<Map<TopicIdPartition, EpochOffset>> done) {
+            if (!node.hasSlowReads) done.accept(heads());
+            else
+                run(() -> {
+                    node.readMessages();
+                    Map<TopicIdPartition, EpochOffset> ends = heads();
+                    run(() -> done.accept(ends));
+                });
+        }
+
         @Override
         public List<String> withoutRetained(List<String> filters) {
             // The node of every other connection does not hold the shard.

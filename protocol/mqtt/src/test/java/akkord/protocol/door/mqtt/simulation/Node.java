@@ -321,8 +321,12 @@ final class Node implements Nodes {
     void readMessages() {
         if (Logs.PARTITIONS.stream()
                 .anyMatch(partition -> end(partition, false) < log(partition).size())) split();
+        readMessages(lanes());
+    }
+
+    void readMessages(List<TopicIdPartition> lanes) {
         boolean isLane = dispatcher.isSplit("mqtt");
-        for (TopicIdPartition lane : lanes()) {
+        for (TopicIdPartition lane : lanes) {
             if (cluster.logs.isLeaderless(lane)) continue;
             int from = followLeader(lane);
             int end = Math.max(from, end(lane, isLane));

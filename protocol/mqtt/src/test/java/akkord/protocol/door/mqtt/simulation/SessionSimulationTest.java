@@ -35,6 +35,11 @@ class SessionSimulationTest {
         }
     }
 
+    @Test
+    void noSubscriptionBeginsAfterANewerValueAndBeforeAnOlderOne() {
+        for (long seed = 0; seed < 100; seed++) new Cluster(seed, Fault.NONE, false).subscribeDuringWrites();
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(value = Fault.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)

@@ -346,6 +346,12 @@ public final class Dispatcher {
         return match;
     }
 
+    /** Drops the records that are due. The inbox is reported as ready when it has further ones. */
+    public void skipDue(Inbox inbox) {
+        Match match = poll(inbox);
+        while (match != null) match = poll(inbox);
+    }
+
     private static void raiseLimit(Inbox inbox) {
         boolean hasCaughtUp = inbox.isEmpty() && inbox.offsets == null;
         inbox.bytesMax = hasCaughtUp ? Integer.MAX_VALUE : IntMath.saturatedAdd(inbox.bytesMax, LIMIT_STEP_BYTES);
