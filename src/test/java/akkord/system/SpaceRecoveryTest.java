@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
@@ -124,6 +125,26 @@ class SpaceRecoveryTest {
             assertThat(connected.payloads(5)).containsExactly("lost", "lost", "1", "2", "3");
             try (MqttSocket moving = connect(first + 1, "moving")) {
                 assertThat(moving.payloads(3)).containsExactly("1", "2", "3");
+            }
+        }
+    }
+
+    @Test
+    void aRestoredBacklogKeepsItsOrderAcrossPartitions(@TempDir Path folder) {
+        String backup = folder.resolve("backup").toString();
+        List<String> values = IntStream.range(0, 30).mapToObj(Integer::toString).toList();
+        try (RunningNode former = RunningNode.start(folder.resolve("former"), "--mqtt-port=" + port)) {
+            dashboard().subscribe("level", 1).disconnect();
+            for (String value : values)
+                connect(port, "gauge" + value).publish("level", value, 1, false).disconnect();
+            former.run("backup", backup).succeeded();
+        }
+        int newPort = Ports.free();
+        try (RunningNode node = RunningNode.start(folder.resolve("node"), "--mqtt-port=" + newPort)) {
+            node.run("restore", backup).succeeded();
+
+            try (MqttSocket dashboard = connect(newPort, "dashboard")) {
+                assertThat(dashboard.payloads(values.size())).isEqualTo(values);
             }
         }
     }

@@ -5,6 +5,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.RestoredState;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
@@ -18,6 +19,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -27,6 +29,7 @@ import java.util.function.BiFunction;
 final class MqttStateRestore {
 
     private BackupTopic stateTopic = BackupTopic.getDefaultInstance();
+    private final List<BackupTopic> topics;
     private final Map<TopicId, String> formerNames = new HashMap<>();
     private final Map<String, TopicId> newIds;
 
@@ -41,8 +44,8 @@ final class MqttStateRestore {
             BackupContents contents,
             Map<String, TopicId> newIds,
             BiFunction<String, Integer, OffsetTranslation> translations) {
-        for (BackupTopic topic : contents.getTopicsList())
-            formerNames.put(TopicId.parse(topic.getId()), topic.getName());
+        topics = contents.getTopicsList();
+        for (BackupTopic topic : topics) formerNames.put(TopicId.parse(topic.getId()), topic.getName());
         this.newIds = newIds;
         this.translations = translations;
     }
@@ -61,13 +64,19 @@ final class MqttStateRestore {
     /** Call it after all other topics are written. */
     void write(RecordReplay replay, AkkordClient node) throws IOException, InterruptedException {
         for (String topic : namedTopics) restored.put(topic, Restore.describe(node, topic));
-        for (BackupPartition partition : stateTopic.getPartitionsList())
+        for (BackupPartition partition : stateTopic.getPartitionsList()) {
+            RestoredState state = read(replay, partition);
+            if (partition.getPartition() == Shards.COMMON)
+                for (BackupTopic topic : topics)
+                    if (namedTopics.contains(topic.getName()))
+                        state.addTopic(TopicId.parse(topic.getId()), topic.getPartitionsCount());
             replay.write(
                     TopicName.MQTT_STATE,
                     partition.getPartition(),
-                    read(replay, partition).records(this::translate, System.currentTimeMillis()).stream()
+                    state.records(this::translate, System.currentTimeMillis()).stream()
                             .map(MqttStateRestore::record)
                             .toList());
+        }
     }
 
     /** Each partition is read twice, so that only one is in the heap at a time. */

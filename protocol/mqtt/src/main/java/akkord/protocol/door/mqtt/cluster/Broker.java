@@ -490,6 +490,7 @@ public final class Broker {
                 this::isRead,
                 metadata,
                 store::routes,
+                store.restoredEnds(),
                 settings.overtakesOfflinePartitions(),
                 () -> settings.orderedPartitionsMax() > 0 && store.isSpread(),
                 () -> readIndex.awaitAll().thenApply(found -> olderValues.ends()));

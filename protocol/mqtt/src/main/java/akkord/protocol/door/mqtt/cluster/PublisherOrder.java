@@ -5,7 +5,10 @@ import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
+import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.Routes;
+import akkord.protocol.grpc.v1.MqttOffset;
+import akkord.protocol.grpc.v1.MqttSharePosition;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.CopyId;
 import akkord.protocol.services.client.EpochOffset;
@@ -16,6 +19,7 @@ import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -41,6 +45,7 @@ final class PublisherOrder implements Ordering {
     private final Predicate<TopicIdPartition> isRead;
     private final MetadataCache metadata;
     private final Supplier<Routes> routes;
+    private final Map<TopicId, MqttSharePosition> restoredEnds;
     private final boolean allowsOvertaking;
     private final BooleanSupplier ordersValues;
     private final Supplier<CompletionStage<Ends>> ends;
@@ -57,6 +62,7 @@ final class PublisherOrder implements Ordering {
             Predicate<TopicIdPartition> isRead,
             MetadataCache metadata,
             Supplier<Routes> routes,
+            Map<TopicId, MqttSharePosition> restoredEnds,
             boolean allowsOvertaking,
             BooleanSupplier ordersValues,
             Supplier<CompletionStage<Ends>> ends) {
@@ -65,6 +71,7 @@ final class PublisherOrder implements Ordering {
         this.isRead = isRead;
         this.metadata = metadata;
         this.routes = routes;
+        this.restoredEnds = restoredEnds;
         this.allowsOvertaking = allowsOvertaking;
     }
 
@@ -93,7 +100,7 @@ final class PublisherOrder implements Ordering {
         RecordHeader last = headerOf(record);
         if (last == null) return List.of();
         String text = last.valueOrEmpty().toStringUtf8();
-        if (!text.equals(lastText)) lastParsed = parse(text);
+        if (!text.equals(lastText)) lastParsed = translate(parse(text), restoredEnds);
         lastText = text;
         return lastParsed;
     }
@@ -119,6 +126,22 @@ final class PublisherOrder implements Ordering {
         if (last.name().equals(CopyId.HEADER_NAME))
             last = record.headers().get(record.headers().size() - 2);
         return last.name().equals(NAME) ? last : null;
+    }
+
+    /** A restored topic has its former offsets, but a new id and other leader epochs, and it may lack its last records. */
+    static List<Predecessor> translate(List<Predecessor> named, Map<TopicId, MqttSharePosition> restoredEnds) {
+        if (restoredEnds.isEmpty()) return named;
+        List<Predecessor> all = new ArrayList<>(named.size());
+        for (Predecessor each : named) {
+            MqttSharePosition ends = restoredEnds.get(each.partition().topic());
+            int number = each.partition().partition();
+            if (ends == null) all.add(each);
+            else if (number < ends.getPositionCount() && each.lastEpoch() == EpochOffset.NO_EPOCH) {
+                MqttOffset end = ends.getPosition(number);
+                all.add(new Predecessor(Offsets.partition(end), Math.min(each.offset(), end.getOffset() - 1)));
+            }
+        }
+        return all;
     }
 
     static List<Predecessor> parse(String text) {

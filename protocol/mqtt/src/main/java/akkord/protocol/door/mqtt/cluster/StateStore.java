@@ -69,6 +69,7 @@ public final class StateStore {
 
     private final Map<String, MqttSharePosition> forwarded = new ConcurrentHashMap<>();
     private final Map<Integer, MqttSharePosition> partitionCounts = new ConcurrentHashMap<>();
+    private final Map<TopicId, MqttSharePosition> restoredEnds = new ConcurrentHashMap<>();
     private volatile Routes routes;
     private volatile AccessRules rules = AccessRules.NONE;
     /** The marks of the layout, and the positions of the shards' retained messages. */
@@ -206,6 +207,11 @@ public final class StateStore {
         return forwarded;
     }
 
+    /** A live view of the values of {@link StateKey#restored}, by former topic id. */
+    Map<TopicId, MqttSharePosition> restoredEnds() {
+        return restoredEnds;
+    }
+
     /** By shared filter. */
     Map<String, MqttSharePosition> sharePositions() {
         return sharePositions;
@@ -256,7 +262,7 @@ public final class StateStore {
             endOffset = 0;
             isLoaded = false;
             spread = new CompletableFuture<>();
-            List.of(storedRoutes, storedRules, nodes, sharePositions, forwarded, marks, partitionCounts)
+            List.of(storedRoutes, storedRules, nodes, sharePositions, forwarded, marks, partitionCounts, restoredEnds)
                     .forEach(Map::clear);
             hasNewRoutes = true;
             hasNewRules = true;
@@ -275,6 +281,7 @@ public final class StateStore {
                 case FORWARDED -> put(forwarded, key.name(), change, MqttSharePosition.parser());
                 case PARTITIONS ->
                     put(partitionCounts, Integer.parseInt(key.name()), change, MqttSharePosition.parser());
+                case RESTORED -> put(restoredEnds, TopicId.parse(key.name()), change, MqttSharePosition.parser());
                 case RETAINED, LAYOUT -> put(marks, key, change, MqttSharePosition.parser());
             }
             hasNewHolders |= key.kind() == StateKey.Kind.NODE || key.kind() == StateKey.Kind.LAYOUT;

@@ -1,5 +1,7 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.domain.TopicId;
+import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.grpc.v1.MqttInFlight;
 import akkord.protocol.grpc.v1.MqttOffset;
 import akkord.protocol.grpc.v1.MqttPresence;
@@ -8,6 +10,7 @@ import akkord.protocol.grpc.v1.MqttSharePosition;
 import akkord.protocol.grpc.v1.MqttStart;
 import akkord.protocol.grpc.v1.MqttStoredRoute;
 import akkord.protocol.grpc.v1.MqttStoredSubscription;
+import akkord.protocol.services.client.EpochOffset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
@@ -51,7 +54,7 @@ public final class RestoredState {
                     MqttSharePosition last = MqttSharePosition.parseFrom(value == null ? ByteString.EMPTY : value);
                     positions.put(key, Objects.requireNonNullElse(lastRetained.put(key, last), last));
                 }
-                case SHARE, LAYOUT, FORWARDED, PARTITIONS ->
+                case SHARE, LAYOUT, FORWARDED, PARTITIONS, RESTORED ->
                     put(positions, key, value == null ? null : MqttSharePosition.parseFrom(value));
                 case RULE -> put(rules, key, value == null ? null : change);
                 case NODE -> {}
@@ -59,6 +62,14 @@ public final class RestoredState {
         } catch (InvalidProtocolBufferException | IllegalArgumentException invalid) {
             // The former cluster has ignored this record too.
         }
+    }
+
+    /** Call in the common partition for each restored routed topic. Its messages name their predecessors by its former id. */
+    public void addTopic(TopicId former, int partitions) {
+        MqttSharePosition.Builder ends = MqttSharePosition.newBuilder();
+        for (int number = 0; number < partitions; number++)
+            ends.addPosition(Offsets.stored(new TopicIdPartition(former, number), EpochOffset.endOf(0)));
+        positions.put(StateKey.restored(former), ends.build());
     }
 
     /**

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.state;
 
+import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.MqttRule;
 import com.google.protobuf.MessageLite;
 import java.util.HexFormat;
@@ -26,7 +27,8 @@ public record StateKey(Kind kind, String name, String qualifier) {
         CHANGES,
         LAYOUT,
         FORWARDED,
-        PARTITIONS;
+        PARTITIONS,
+        RESTORED;
 
         private final String stored = name().toLowerCase(Locale.ROOT);
     }
@@ -42,6 +44,11 @@ public record StateKey(Kind kind, String name, String qualifier) {
     /** A routed topic has had so many partitions. */
     public static StateKey partitionCount(int count) {
         return new StateKey(Kind.PARTITIONS, Integer.toString(count), "");
+    }
+
+    /** The value has the topic's present id, and the ends of the records that it has from the former cluster. */
+    public static StateKey restored(TopicId former) {
+        return new StateKey(Kind.RESTORED, former.toString(), "");
     }
 
     public static StateKey presence(String clientId, long token) {

@@ -50,6 +50,7 @@ class LeaderSpreadTest {
                 unknown -> false,
                 new Metadata(),
                 () -> new Routes("mqtt", List.of()),
+                Map.of(),
                 false,
                 () -> true,
                 CompletableFuture::new);
