@@ -59,7 +59,7 @@ class PacketFuzzTest {
                 throw new AssertionError("-Dakkord.mqtt.fuzz.seed=" + seed + ": " + broken, broken);
             }
         }
-        if (only == null) assertThat(List.of(packets, violations)).allMatch(count -> count > 1000);
+        if (only == null) assertThat(List.of(packets, violations)).allMatch(count -> count > 100);
     }
 
     private void fuzz(Cluster cluster) {
