@@ -29,8 +29,11 @@ final class Announcements extends GraphStage<FanInShape2<RelayResponse, RelayReq
 
     private final FanInShape2<RelayResponse, RelayRequest, RelayResponse> shape = new FanInShape2<>("Announcements");
     private final MemoryBudget memory;
+    private final boolean isSingle;
 
-    Announcements(MemoryBudget memory) {
+    /** @param isSingle there is one response, after which the caller ends its requests first; see {@link RelayedReads#fetch} */
+    Announcements(MemoryBudget memory, boolean isSingle) {
+        this.isSingle = isSingle;
         this.memory = memory;
     }
 
@@ -71,7 +74,7 @@ final class Announcements extends GraphStage<FanInShape2<RelayResponse, RelayReq
 
                 @Override
                 public void onUpstreamFinish() {
-                    if (held == null) completeStage();
+                    if (held == null && !isSingle) completeStage();
                 }
             });
             setHandler(shape.in1(), new AbstractInHandler() {
@@ -84,14 +87,16 @@ final class Announcements extends GraphStage<FanInShape2<RelayResponse, RelayReq
 
                 @Override
                 public void onUpstreamFinish() {
-                    failStage(new RefusedException(
-                            ErrorCode.LEADER_NOT_AVAILABLE, "the requests of the relayed read have ended; retry"));
+                    if (isSingle && isClosed(shape.in0()) && held == null) completeStage();
+                    else
+                        failStage(new RefusedException(
+                                ErrorCode.LEADER_NOT_AVAILABLE, "the requests of the relayed read have ended; retry"));
                 }
             });
             setHandler(shape.out(), new AbstractOutHandler() {
                 @Override
                 public void onPull() {
-                    if (held == null) pull(shape.in0());
+                    if (held == null) tryPull(shape.in0());
                     else sendHeld();
                 }
             });
@@ -126,7 +131,7 @@ final class Announcements extends GraphStage<FanInShape2<RelayResponse, RelayReq
             account.clientTransferred(response.getSerializedSize());
             account.set(0);
             push(shape.out(), response);
-            if (isClosed(shape.in0())) completeStage();
+            if (isClosed(shape.in0()) && !isSingle) completeStage();
         }
 
         @Override

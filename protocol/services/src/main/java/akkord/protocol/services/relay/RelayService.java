@@ -38,7 +38,7 @@ public final class RelayService implements Relay {
         return in.prefixAndTail(1)
                 .flatMapConcat(call -> call.first().isEmpty()
                         ? Source.empty()
-                        : announced(responses(call.first().get(0)), call.second()));
+                        : announced(call.first().get(0), call.second()));
     }
 
     private Source<RelayResponse, NotUsed> responses(RelayRequest request) {
@@ -70,10 +70,11 @@ public final class RelayService implements Relay {
         return RelayResponse.newBuilder().setFetched(response).build();
     }
 
-    private Source<RelayResponse, NotUsed> announced(
-            Source<RelayResponse, NotUsed> responses, Source<RelayRequest, NotUsed> reservations) {
+    private Source<RelayResponse, NotUsed> announced(RelayRequest first, Source<RelayRequest, NotUsed> reservations) {
+        Source<RelayResponse, NotUsed> responses = responses(first);
         return Source.fromGraph(GraphDSL.create(graph -> {
-            FanInShape2<RelayResponse, RelayRequest, RelayResponse> stage = graph.add(new Announcements(memory));
+            FanInShape2<RelayResponse, RelayRequest, RelayResponse> stage =
+                    graph.add(new Announcements(memory, first.hasFetch()));
             graph.from(graph.add(responses)).toInlet(stage.in0());
             graph.from(graph.add(reservations)).toInlet(stage.in1());
             return SourceShape.of(stage.out());

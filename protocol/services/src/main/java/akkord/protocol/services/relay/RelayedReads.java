@@ -3,6 +3,8 @@ package akkord.protocol.services.relay;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.stream.BoundedSourceQueue;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akkord.protocol.domain.ErrorCode;
@@ -19,6 +21,7 @@ import akkord.protocol.grpc.v1.RelayResponse;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -31,6 +34,11 @@ public final class RelayedReads implements Fetch, Query {
     private static final RelayRequest RESERVED =
             RelayRequest.newBuilder().setReserved(true).build();
 
+    private static final Sink<FetchResponse, CompletionStage<Optional<FetchResponse>>> FIRST_WITHOUT_CANCEL =
+            Flow.<FetchResponse>create()
+                    .wireTapMat(Sink.headOption(), Keep.right())
+                    .to(Sink.ignore());
+
     private final Relay leader;
     private final MemoryBudget memory;
     private final ActorSystem<?> system;
@@ -41,11 +49,15 @@ public final class RelayedReads implements Fetch, Query {
         this.system = system;
     }
 
+    /**
+     * The caller ends its requests after the response, and then the leader ends the call. Any other end resets the HTTP/2 stream, and Akka
+     * HTTP closes a connection that has more than 40 resets a second.
+     */
     @Override
     public CompletionStage<FetchResponse> fetch(FetchRequest request) {
         return read(RelayRequest.newBuilder().setFetch(request).build())
                 .map(RelayResponse::getFetched)
-                .runWith(Sink.headOption(), system)
+                .runWith(FIRST_WITHOUT_CANCEL, system)
                 .thenApply(response -> response.orElseThrow(() -> new RefusedException(
                         ErrorCode.LEADER_NOT_AVAILABLE, "the leader ended the call without a response; retry")));
     }
@@ -77,16 +89,17 @@ public final class RelayedReads implements Fetch, Query {
             });
             send(first);
             return leader.read(sent)
-                    .filter(this::isContent)
+                    .filter(response -> isContent(response, first.hasFetch()))
                     .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> account.close()));
         }
 
-        private boolean isContent(RelayResponse response) {
+        private boolean isContent(RelayResponse response, boolean isSingle) {
             if (response.hasAnnouncedBytes()) {
                 account.reserve(response.getAnnouncedBytes()).thenRun(() -> send(RESERVED));
                 return false;
             }
             account.set(0);
+            if (isSingle) requests.thenAccept(BoundedSourceQueue::complete);
             return true;
         }
 

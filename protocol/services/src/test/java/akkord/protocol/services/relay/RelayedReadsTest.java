@@ -1,6 +1,7 @@
 package akkord.protocol.services.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.NotUsed;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -27,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both sides of the relay, connected directly, each with a budget of its own. */
 class RelayedReadsTest {
@@ -79,6 +82,30 @@ class RelayedReadsTest {
         assertNothingIsHeld();
     }
 
+    /** Otherwise gRPC resets the stream, and Akka HTTP closes the connection after 400 fetches. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, LARGE_BYTES})
+    void aFetchIsEndedByBothSidesAndCancelledByNeither(int bytes) throws Exception {
+        Relay service = new RelayService(serving(List.of(fetched(bytes))), request -> Source.empty(), leader);
+        List<String> ends = new CopyOnWriteArrayList<>();
+        Relay watched = requests -> noteEnd(service.read(noteEnd(requests, "requests", ends)), "responses", ends);
+
+        assertThat(await(over(watched).fetch(REQUEST))).isEqualTo(fetched(bytes));
+
+        eventually(() -> assertThat(ends).containsExactly("requests", "responses"));
+        assertNothingIsHeld();
+    }
+
+    @Test
+    void aFetchFailsWithTheLeadersError() {
+        RuntimeException error = new IllegalStateException("no such partition");
+        Fetch failing = serving(() -> CompletableFuture.failedFuture(error), List.of());
+
+        assertThatThrownBy(() -> await(over(new RelayService(failing, request -> Source.empty(), leader))
+                        .fetch(REQUEST)))
+                .hasRootCause(error);
+    }
+
     @Test
     void aStreamKeepsItsOrderAndItsLastResponse() throws Exception {
         List<FetchResponse> responses =
@@ -109,6 +136,14 @@ class RelayedReadsTest {
         assertThat(await(reads.query(QueryRequest.getDefaultInstance()).runWith(Sink.seq(), KIT.system())))
                 .containsExactly(found.build());
         assertThat(sent.get(0).getAnnouncedBytes()).isGreaterThan(2L * LARGE_BYTES);
+    }
+
+    /** Notes a completion, but no cancellation. */
+    private static <T> Source<T, NotUsed> noteEnd(Source<T, NotUsed> source, String name, List<String> ends) {
+        return source.concatLazy(Source.lazySource(() -> {
+            ends.add(name);
+            return Source.<T>empty();
+        }));
     }
 
     private RelayedReads reads(List<FetchResponse> responses) {
