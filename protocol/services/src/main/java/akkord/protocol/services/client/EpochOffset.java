@@ -16,6 +16,10 @@ public record EpochOffset(long offset, int epoch) {
         return new EpochOffset(Long.MAX_VALUE, epoch);
     }
 
+    public boolean isEndOfEpoch() {
+        return offset == Long.MAX_VALUE;
+    }
+
     public boolean hasEpoch() {
         return epoch != NO_EPOCH;
     }

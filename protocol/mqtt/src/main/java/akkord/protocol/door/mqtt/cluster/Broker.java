@@ -46,6 +46,7 @@ import akkord.protocol.services.space.Space;
 import akkord.protocol.services.space.SpaceRecords;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.MoreExecutors;
 import java.time.Duration;
 import java.util.List;
@@ -416,11 +417,15 @@ public final class Broker {
         return readIndex.await(state.isSpread() ? names : List.of());
     }
 
-    /** See {@link ReadIndex#acknowledgedEnds}. Gives the node's heads if the ends cannot be found, or values have no order. */
+    /** See {@link ReadIndex#acknowledgedEnds}. Gives the node's heads if values have no order. */
     public CompletableFuture<Map<TopicIdPartition, EpochOffset>> acknowledgedEnds() {
-        if (settings.orderedPartitionsMax() == 0 || !state.isSpread() || !metadata.isConfirmed())
+        if (settings.orderedPartitionsMax() == 0 || !state.isSpread())
             return CompletableFuture.completedFuture(fanOut.heads());
-        return readIndex.acknowledgedEnds(fanOut::heads, fanOut::sync).exceptionally(failure -> fanOut.heads());
+        return readIndex
+                .acknowledgedEnds(fanOut::heads, fanOut::sync)
+                .thenApply(ends -> settings.overtakesOfflinePartitions()
+                        ? Maps.filterValues(ends, end -> !end.isEndOfEpoch())
+                        : ends);
     }
 
     private boolean isMoveDue() {

@@ -6,10 +6,12 @@ import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.state.Routes;
 import akkord.protocol.door.mqtt.state.Shards;
+import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.TopicCalls.Bounds;
 import akkord.protocol.services.fanout.core.PartitionLanes;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -90,14 +92,16 @@ final class ReadIndex {
     }
 
     /**
-     * Finds a reader's position after all records that are acknowledged now, in the partitions that have leaders.
+     * Finds a reader's position after all records that are acknowledged now. In a partition without a leader, that is the end of its epoch.
      *
      * @param sync brings the reader's heads to the leaders' high watermarks, and past open transactions
      */
     CompletableFuture<Map<TopicIdPartition, EpochOffset>> acknowledgedEnds(
             Supplier<Map<TopicIdPartition, EpochOffset>> heads, Supplier<CompletionStage<Void>> sync) {
+        List<TopicImage> topics = orderedTopics();
         return awaitAll().thenCompose(found -> {
-            Map<TopicIdPartition, EpochOffset> ends = knownEnds();
+            if (!topics.equals(orderedTopics())) return acknowledgedEnds(heads, sync);
+            Map<TopicIdPartition, EpochOffset> ends = knownEnds(topics);
             Map<TopicIdPartition, EpochOffset> read = heads.get();
             if (PartitionLanes.hasReached(read, ends)) return completedFuture(read);
             return sync.get().thenApply(synced -> {
@@ -107,17 +111,27 @@ final class ReadIndex {
         });
     }
 
-    private Map<TopicIdPartition, EpochOffset> knownEnds() {
-        Map<TopicIdPartition, EpochOffset> ends = new HashMap<>();
+    private List<TopicImage> orderedTopics() {
+        List<TopicImage> topics = new ArrayList<>();
         for (String name : source.routes().possibleTopics()) {
             TopicImage topic = source.topic(name);
-            if (topic == null || topic.partitions().size() > partitionsMax) continue;
+            if (topic != null && topic.partitions().size() <= partitionsMax) topics.add(topic);
+        }
+        return topics;
+    }
+
+    private Map<TopicIdPartition, EpochOffset> knownEnds(List<TopicImage> topics) {
+        Map<TopicIdPartition, EpochOffset> ends = new HashMap<>();
+        for (TopicImage topic : topics)
             for (int number = 0; number < topic.partitions().size(); number++) {
                 TopicIdPartition id = new TopicIdPartition(topic.id(), number);
-                if (topic.partitions().get(number).hasLeader())
-                    ends.put(id, new EpochOffset(known.last(id) + 1, EpochOffset.NO_EPOCH));
+                PartitionImage partition = topic.partitions().get(number);
+                ends.put(
+                        id,
+                        partition.hasLeader()
+                                ? new EpochOffset(known.last(id) + 1, EpochOffset.NO_EPOCH)
+                                : EpochOffset.endOf(partition.leaderEpoch()));
             }
-        }
         return ends;
     }
 

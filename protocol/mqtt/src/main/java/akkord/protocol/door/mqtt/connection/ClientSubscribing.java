@@ -106,9 +106,13 @@ final class ClientSubscribing implements Subscribing {
 
     @Override
     public void findEnds(Consumer<Map<TopicIdPartition, EpochOffset>> done) {
-        CompletableFuture<Map<TopicIdPartition, EpochOffset>> ends = broker.acknowledgedEnds();
-        if (ends.isDone()) done.accept(ends.join());
-        else ends.thenAccept(found -> loop.execute(() -> done.accept(found)));
+        retrying(() -> {
+            CompletableFuture<Map<TopicIdPartition, EpochOffset>> ends = broker.acknowledgedEnds();
+            if (!ends.isDone() || ends.isCompletedExceptionally())
+                return ends.thenAccept(found -> loop.execute(() -> done.accept(found)));
+            done.accept(ends.join());
+            return CompletableFuture.completedFuture(null);
+        });
     }
 
     @Override

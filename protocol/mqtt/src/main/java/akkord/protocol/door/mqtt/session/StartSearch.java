@@ -2,6 +2,8 @@ package akkord.protocol.door.mqtt.session;
 
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.services.client.EpochOffset;
+import com.google.common.collect.Maps;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -12,11 +14,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The node's heads may be past a value, but before an older one in another partition. Ends that are found later include all such older
  * values. So a probe skips from the heads to those ends, in the order of delivery, and its position is the start.
+ * A partition without a leader cannot be read, so it starts at the end of its epoch.
  */
 final class StartSearch {
 
-    /** A client should get its SUBACK even if a leader stays unreachable. */
-    private static final int WAIT_MILLIS_MAX = 10_000;
+    /** Ends may become unreachable, as when their partition loses its leader or is deleted. They are looked up again after this time. */
+    private static final int ENDS_VALID_MILLIS = 5000;
 
     private static final int CHECK_MILLIS_MIN = 10;
 
@@ -27,7 +30,6 @@ final class StartSearch {
     private Subscribing.@Nullable Probe probe;
 
     private @Nullable Map<TopicIdPartition, EpochOffset> ends;
-    private int waitedMillis;
 
     /** @param done gets the start, perhaps inside {@link #begin} */
     StartSearch(SessionParts parts, Consumer<Map<TopicIdPartition, EpochOffset>> done) {
@@ -37,36 +39,39 @@ final class StartSearch {
 
     void begin(List<String> filters) {
         probe = parts.subscribing().probe(filters, this::check);
+        findEnds();
+    }
+
+    private void findEnds() {
         parts.subscribing().findEnds(found -> {
             ends = found;
             check();
+            checkLater(0);
         });
-        checkLater();
     }
 
     /** A probe does not report that it has passed records that do not match. */
-    private void checkLater() {
+    private void checkLater(int waitedMillis) {
         if (probe == null) return;
         int delayMillis = CHECK_MILLIS_MIN + waitedMillis / 4;
-        parts.link().after(delayMillis, () -> {
-            waitedMillis += delayMillis;
-            check();
-            checkLater();
-        });
+        if (waitedMillis >= ENDS_VALID_MILLIS) findEnds();
+        else
+            parts.link().after(delayMillis, () -> {
+                check();
+                checkLater(waitedMillis + delayMillis);
+            });
     }
 
     private void check() {
         Subscribing.Probe own = probe;
+        Map<TopicIdPartition, EpochOffset> goal = ends;
         if (own == null) return;
         own.skipDue();
-        if (!isOver(own)) return;
+        if (goal == null || !own.hasReached(Maps.filterValues(goal, end -> !end.isEndOfEpoch()))) return;
         probe = null;
-        done.accept(own.close());
-    }
-
-    private boolean isOver(Subscribing.Probe own) {
-        if (waitedMillis >= WAIT_MILLIS_MAX) return true;
-        return ends != null
-                && (own.hasReached(ends) || ends.keySet().stream().anyMatch(parts.subscribing()::isLeaderless));
+        Map<TopicIdPartition, EpochOffset> start = new HashMap<>(own.close());
+        Maps.filterValues(goal, EpochOffset::isEndOfEpoch)
+                .forEach((lane, end) -> start.merge(lane, end, EpochOffset::later));
+        done.accept(start);
     }
 }

@@ -223,11 +223,22 @@ final class Subscriptions {
         StartSearch next = new StartSearch(parts, start -> {
             starting = Set.of();
             Map<TopicIdPartition, EpochOffset> unread = beyond(start, position());
-            for (String filter : filters) Objects.requireNonNull(byFilter.get(filter)).start = unread;
+            // The node may not have read the last retained messages before the end of an epoch.
+            Map<TopicIdPartition, EpochOffset> offline = endsOfEpochs(unread);
+            for (String filter : filters) {
+                Subscription subscription = Objects.requireNonNull(byFilter.get(filter));
+                subscription.start = unread;
+                if (subscription.retainedAfter != null) subscription.heldBack = offline;
+            }
+            if (!offline.isEmpty()) awaitLeaders(offline.keySet());
             done.run();
             parts.advance().run();
         });
         next.begin(filters);
+    }
+
+    private static Map<TopicIdPartition, EpochOffset> endsOfEpochs(Map<TopicIdPartition, EpochOffset> offsets) {
+        return offsets.isEmpty() ? Map.of() : Map.copyOf(Maps.filterValues(offsets, EpochOffset::isEndOfEpoch));
     }
 
     private void finishSubscribe(ClientPacket.Subscribe packet, ServerPacket ack, boolean hasChanged, Runnable done) {
@@ -546,7 +557,10 @@ final class Subscriptions {
                 .setRetainAsPublished(filter.retainAsPublished())
                 .setIdentifier(identifier)
                 .build());
-        if (replaced != null) subscription.start = replaced.start;
+        if (replaced != null) {
+            subscription.start = replaced.start;
+            subscription.heldBack = endsOfEpochs(replaced.heldBack);
+        }
         boolean wantsRetained = filter.retainHandling() == RetainHandling.ALWAYS
                 || (filter.retainHandling() == RetainHandling.IF_NEW && replaced == null);
         if (wantsRetained && !hasOwnSource) subscription.retainedAfter = "";

@@ -23,7 +23,9 @@ import akkord.protocol.services.fanout.core.HeldBytes;
 import akkord.protocol.services.fanout.core.Inbox;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.fanout.core.Ordering;
+import akkord.protocol.services.fanout.core.PartitionLanes;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
@@ -191,7 +193,6 @@ class ValueOrderSimulationTest {
                 else if (choice < 52 && hasKafkaClient) node.produce(step);
                 else if (choice < 55) node.beginProbe();
                 else runTask();
-                if (log.leader == PartitionImage.NO_LEADER) for (Node each : nodes) each.hasProbedOutage = true;
             }
             for (Log log : logs) if (log.leader == PartitionImage.NO_LEADER) log.changeLeader(0);
             for (Node node : nodes) node.oldMetadata.clear();
@@ -212,7 +213,9 @@ class ValueOrderSimulationTest {
         private boolean isConsistent(Map<TopicIdPartition, EpochOffset> start) {
             List<Integer> skipped = logs.subList(0, 2 * partitions).stream()
                     .flatMap(log -> log.records.stream()
-                            .limit(start.getOrDefault(log.id, EpochOffset.ZERO).offset()))
+                            .limit(log.epochs()
+                                    .translate(PartitionLanes.offset(start, log.id))
+                                    .offset()))
                     .map(record -> Integer.valueOf(record.valueOrEmpty().toStringUtf8()))
                     .toList();
             return skipped.stream()
@@ -272,8 +275,6 @@ class ValueOrderSimulationTest {
         @Nullable
         Map<TopicIdPartition, EpochOffset> probeGoal;
 
-        boolean hasProbedOutage;
-
         final Map<Log, Integer> heads = new HashMap<>();
         final List<Integer> received = new ArrayList<>();
         CompletableFuture<Void> lastRound = completedFuture(null);
@@ -307,7 +308,6 @@ class ValueOrderSimulationTest {
             Inbox own = dispatcher.open(() -> dispatcher.skipDue(Objects.requireNonNull(probe)));
             dispatcher.addFilter(own, NAME);
             probe = own;
-            hasProbedOutage = history.logs.stream().anyMatch(log -> log.leader == PartitionImage.NO_LEADER);
             index.acknowledgedEnds(dispatcher::heads, history::later).thenAccept(ends -> {
                 probeGoal = ends;
                 history.tasks.add(this::dispatch);
@@ -317,9 +317,13 @@ class ValueOrderSimulationTest {
         private void endProbeAtGoal() {
             if (probe == null
                     || probeGoal == null
-                    || !dispatcher.unreached(probe, probeGoal).isEmpty()) return;
-            // The end of a partition without a leader is unknown.
-            if (!hasProbedOutage) history.starts.add(dispatcher.position(probe));
+                    || !dispatcher
+                            .unreached(probe, Maps.filterValues(probeGoal, end -> !end.isEndOfEpoch()))
+                            .isEmpty()) return;
+            history.starts.add(PartitionLanes.combine(
+                    dispatcher.position(probe),
+                    Maps.filterValues(probeGoal, EpochOffset::isEndOfEpoch),
+                    EpochOffset::later));
             dispatcher.close(probe);
             probe = null;
             probeGoal = null;

@@ -68,7 +68,7 @@ final class Cluster {
         checkTables();
     }
 
-    /** Two values go to different partitions at some step of a client's SUBSCRIBE. Its node reads the newer one first. */
+    /** Two values go to different partitions at some step of a client's SUBSCRIBE. Its node reads the newer one first, and the other partition may lose its leader. */
     void subscribeDuringWrites() {
         hasFailingWrites = false;
         Client client = clients.get(0);
@@ -81,10 +81,16 @@ final class Cluster {
         logs.appendAfterOtherPartition(Client.message("live/level", "older", 1, false), 0);
         logs.appendAfterOtherPartition(Client.message("live/level", "newer", 1, false), 1);
         node.readMessages(List.of(Logs.PARTITIONS.get(1)));
+        boolean hasOutage = !logs.isLevelFour && world.oneIn(2);
+        if (hasOutage) {
+            logs.appendAfterOtherPartition(Client.message("live/gate", "open", 1, true), 0);
+            logs.loseLeader(0);
+        }
         if (world.oneIn(2)) client.lose();
         world.settle();
         calmDown();
         world.check(client.isIdle(), client.id, "is not served although nothing fails");
+        world.check(!hasOutage || client.received.containsKey("open"), client.id, "lacks the unread retained value");
         String last = client.lastPayloads.get("live/level");
         world.check(last == null ? !wasSubscribed : last.equals("newer"), client.id, "ends with", String.valueOf(last));
     }

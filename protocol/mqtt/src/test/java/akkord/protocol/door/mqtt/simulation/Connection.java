@@ -428,7 +428,10 @@ final class Connection implements ClientLink, StateLog, Publishing {
             else
                 run(() -> {
                     node.readMessages();
-                    Map<TopicIdPartition, EpochOffset> ends = heads();
+                    Map<TopicIdPartition, EpochOffset> ends = new HashMap<>(heads());
+                    for (TopicIdPartition each : Logs.PARTITIONS)
+                        if (logs.isLeaderless(each) && !logs.isLevelFour)
+                            ends.put(each, EpochOffset.endOf(logs.epoch(each)));
                     run(() -> done.accept(ends));
                 });
         }

@@ -37,7 +37,7 @@ class SessionSimulationTest {
 
     @Test
     void noSubscriptionBeginsAfterANewerValueAndBeforeAnOlderOne() {
-        for (long seed = 0; seed < 100; seed++) new Cluster(seed, Fault.NONE, false).subscribeDuringWrites();
+        for (long seed = 0; seed < 200; seed++) new Cluster(seed, Fault.NONE, false).subscribeDuringWrites();
     }
 
     @Tag("slow")
