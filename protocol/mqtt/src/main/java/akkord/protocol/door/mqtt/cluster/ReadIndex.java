@@ -105,7 +105,9 @@ final class ReadIndex {
             Map<TopicIdPartition, EpochOffset> read = heads.get();
             if (PartitionLanes.hasReached(read, ends)) return completedFuture(read);
             return sync.get().thenApply(synced -> {
-                heads.get().forEach((lane, head) -> ends.merge(lane, head, EpochOffset::later));
+                heads.get()
+                        .forEach((lane, head) ->
+                                ends.merge(lane, head, (end, same) -> end.isEndOfEpoch() ? end : end.later(head)));
                 return ends;
             });
         });

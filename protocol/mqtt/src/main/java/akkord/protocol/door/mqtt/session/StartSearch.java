@@ -69,9 +69,12 @@ final class StartSearch {
         own.skipDue();
         if (goal == null || !own.hasReached(Maps.filterValues(goal, end -> !end.isEndOfEpoch()))) return;
         probe = null;
-        Map<TopicIdPartition, EpochOffset> start = new HashMap<>(own.close());
-        Maps.filterValues(goal, EpochOffset::isEndOfEpoch)
-                .forEach((lane, end) -> start.merge(lane, end, EpochOffset::later));
+        // A partition may have got a leader meanwhile, so the probe may be before or after the end of the epoch.
+        Map<TopicIdPartition, EpochOffset> start = new HashMap<>();
+        goal.forEach((lane, end) -> {
+            if (end.isEndOfEpoch() && !own.hasReached(Map.of(lane, end))) start.put(lane, end);
+        });
+        own.close().forEach(start::putIfAbsent);
         done.accept(start);
     }
 }

@@ -93,6 +93,11 @@ class ValueOrderSimulationTest {
                 .isEmpty();
     }
 
+    @Test
+    void aStartIsConsistentIfAnOfflinePartitionReturnsDuringTheSearch() {
+        assertThat(new History(2421, Fault.NONE).keepsOrder()).isTrue();
+    }
+
     @ParameterizedTest
     @EnumSource(value = Fault.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void aPlantedFaultIsFound(Fault fault) {
@@ -320,10 +325,9 @@ class ValueOrderSimulationTest {
                     || !dispatcher
                             .unreached(probe, Maps.filterValues(probeGoal, end -> !end.isEndOfEpoch()))
                             .isEmpty()) return;
-            history.starts.add(PartitionLanes.combine(
-                    dispatcher.position(probe),
-                    Maps.filterValues(probeGoal, EpochOffset::isEndOfEpoch),
-                    EpochOffset::later));
+            Map<TopicIdPartition, EpochOffset> start = new HashMap<>(dispatcher.position(probe));
+            start.putAll(dispatcher.unreached(probe, probeGoal));
+            history.starts.add(start);
             dispatcher.close(probe);
             probe = null;
             probeGoal = null;
