@@ -20,6 +20,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -107,7 +108,18 @@ final class PublisherOrder implements Ordering {
 
     @Override
     public boolean isDirect(LogRecord record) {
-        return lacksHeader(record) && ordersValues.getAsBoolean();
+        return (lacksHeader(record) || namesFormerEpoch(record, restoredEnds.keySet())) && ordersValues.getAsBoolean();
+    }
+
+    /** A restore loses the leader epochs, so a message that names the end of one must go as late as a direct record does. */
+    static boolean namesFormerEpoch(LogRecord record, Set<TopicId> formerTopics) {
+        RecordHeader header = formerTopics.isEmpty() ? null : headerOf(record);
+        if (header == null) return false;
+        String text = header.valueOrEmpty().toStringUtf8();
+        return text.contains(":e")
+                && parse(text).stream()
+                        .anyMatch(each -> each.lastEpoch() != EpochOffset.NO_EPOCH
+                                && formerTopics.contains(each.partition().topic()));
     }
 
     @Override

@@ -31,6 +31,7 @@ import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -91,6 +92,15 @@ class ValueOrderSimulationTest {
         assertThat(LongStream.range(0, SEEDS).filter(seed -> !new History(seed, Fault.NONE).keepsOrder()))
                 .as("the seeds that break the order")
                 .isEmpty();
+    }
+
+    @Test
+    void theOrderHoldsWithoutTheEpochsThatARestoreLoses() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            History history = new History(seed, Fault.NONE);
+            for (Log log : history.logs) history.restored.add(log.id.topic());
+            assertThat(history.keepsOrder()).as("seed %d", seed).isTrue();
+        }
     }
 
     @Test
@@ -159,6 +169,10 @@ class ValueOrderSimulationTest {
         final Fault fault;
         final int partitions;
         final boolean hasKafkaClient;
+
+        /** Readers cannot find the epochs that headers name in these topics, as after a restore. All clocks then agree. */
+        final Set<TopicId> restored = new HashSet<>();
+
         final List<Log> logs = new ArrayList<>();
         final List<Node> nodes = new ArrayList<>();
 
@@ -254,7 +268,7 @@ class ValueOrderSimulationTest {
             tasks.add(() -> {
                 if (log.leader == PartitionImage.NO_LEADER) append(log, record, value);
                 else {
-                    log.append(record);
+                    log.append(restored.isEmpty() ? record : record.at(0, value));
                     acknowledged.add(value);
                 }
             });
@@ -491,14 +505,18 @@ class ValueOrderSimulationTest {
             RecordHeader header = PublisherOrder.headerOf(record);
             return header == null
                     ? List.of()
-                    : PublisherOrder.parse(header.valueOrEmpty().toStringUtf8());
+                    : PublisherOrder.parse(header.valueOrEmpty().toStringUtf8()).stream()
+                            .filter(each -> history.restored.isEmpty() || each.lastEpoch() == EpochOffset.NO_EPOCH)
+                            .toList();
         }
 
         @Override
         public boolean isDirect(LogRecord record) {
             if (history.fault == Fault.IGNORES_EMPTY_HEADER)
                 return predecessors(record).isEmpty();
-            return history.fault != Fault.DELIVERS_DIRECT_RECORDS_AT_ONCE && PublisherOrder.lacksHeader(record);
+            return history.fault != Fault.DELIVERS_DIRECT_RECORDS_AT_ONCE
+                    && (PublisherOrder.lacksHeader(record)
+                            || PublisherOrder.namesFormerEpoch(record, history.restored));
         }
 
         @Override
