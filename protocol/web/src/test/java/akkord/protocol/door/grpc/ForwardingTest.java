@@ -34,6 +34,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -215,9 +216,11 @@ class ForwardingTest {
                             FetchResponse.getDefaultInstance())
                     .send(there("followed-in-vain"))
                     .halfClose();
-            silent.accept();
-            here.node.takeOver("followed-in-vain");
-            assertThat(stream.end().getDescription()).contains("node 2 does not lead it any more");
+            Socket open = silent.accept();
+            try (open) {
+                here.node.takeOver("followed-in-vain");
+                assertThat(stream.end().getDescription()).contains("node 2 does not lead it any more");
+            }
         }
     }
 
@@ -230,10 +233,12 @@ class ForwardingTest {
             CompletableFuture<FetchResponse> answer = CompletableFuture.supplyAsync(
                     () -> here.call("akkord.v1.Fetch/Fetch", waiting, FetchResponse.getDefaultInstance()),
                     task -> new Thread(task).start());
-            silent.accept();
-            here.node.takeOver("asked-in-vain");
-            produce(request("asked-in-vain", 1, "new"));
-            assertThat(values(answer.join())).isEqualTo(Map.of(1, List.of("new")));
+            Socket open = silent.accept();
+            try (open) {
+                here.node.takeOver("asked-in-vain");
+                produce(request("asked-in-vain", 1, "new"));
+                assertThat(values(answer.join())).isEqualTo(Map.of(1, List.of("new")));
+            }
         }
     }
 
