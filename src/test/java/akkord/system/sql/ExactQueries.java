@@ -49,6 +49,56 @@ final class ExactQueries {
             SELECT * FROM t a JOIN t b USING (j) ORDER BY 1, 2, 3
             """;
 
+    private static final String NUMERIC_TABLE = """
+            WITH t AS (SELECT n, s::numeric AS x FROM (VALUES (1, '1.50'), (2, '2'), (3, '-0.250'), (4, '10.0'), (5, '1.5'), (6, NULL)) v(n, s))
+            """;
+
+    private static final String OF_NUMBERS = """
+            SELECT x::text, x || '', to_json(x), (x * 2 - 0.5)::text, (-x)::text, abs(x)::text, (x % 2)::text, nullif(x, 2)::text FROM t ORDER BY n
+            SELECT max(x) || '', min(x)::text, sum(x)::text, avg(x)::text, sum(x / 3)::text, avg(x / 7)::text, (max(x) FILTER (WHERE n < 3))::text FROM t
+            SELECT x::text, count(*), sum(x)::text, string_agg(x::text, ' ' ORDER BY n) FROM t GROUP BY x ORDER BY min(n)
+            SELECT (x + 1)::text, count(*) FROM t GROUP BY ROLLUP (x + 1) ORDER BY 1, 2
+            SELECT x::text AS s FROM t GROUP BY x::text, x ORDER BY 1
+            SELECT *, (SELECT max(x)::text FROM t u WHERE u.n <= s.n AND u.n < 5) FROM (SELECT n FROM t) s ORDER BY n
+            SELECT q::text, m || '' FROM (SELECT * FROM (SELECT n % 2 AS g, avg(x) AS q, min(x) AS m FROM t GROUP BY 1) a) b ORDER BY g
+            SELECT k::text FROM (SELECT x AS k, count(*) FROM t GROUP BY 1) s ORDER BY 1
+            SELECT *, a.x::text, b.x::text FROM t a JOIN t b USING (n) WHERE n = 2
+            SELECT x::text FROM (SELECT DISTINCT x FROM t) s ORDER BY 1
+            SELECT x::text FROM (SELECT x FROM t UNION ALL SELECT 7 UNION ALL SELECT 1.0 / 4 UNION ALL SELECT NULL) s ORDER BY 1
+            SELECT x::text FROM (SELECT x FROM t WHERE n < 5 UNION SELECT 7.0 UNION SELECT 2 ORDER BY x LIMIT 4) s ORDER BY 1
+            SELECT x::text FROM (SELECT x FROM t EXCEPT SELECT 1.5) s ORDER BY 1
+            SELECT x::text FROM (SELECT x FROM t INTERSECT ALL SELECT 10.0) s
+            SELECT (SELECT x FROM t ORDER BY 1 LIMIT 1)::text, (SELECT avg(x) FROM t) || '', ARRAY(SELECT x FROM t ORDER BY n)::text
+            SELECT (lag(x, 1, 0.0) OVER w)::text, (first_value(x) OVER w)::text, (min(x) OVER w)::text, (sum(x) OVER w)::text FROM t WINDOW w AS (ORDER BY n) ORDER BY n
+            SELECT (percentile_disc(0.9) WITHIN GROUP (ORDER BY x))::text, (mode() WITHIN GROUP (ORDER BY x))::text, array_agg(DISTINCT x ORDER BY x)::text FROM t WHERE n < 5
+            SELECT a::text, to_json(a), a[1]::text, a[2:3]::text, unnest(a)::text, array_append(a, 1.0)::text FROM (SELECT array_agg(x ORDER BY n) AS a FROM t) s
+            SELECT t::text, row_to_json(t), to_jsonb(t)->>'x', json_build_object('a', x / 4, 'b', ARRAY[x, 1])::text FROM t ORDER BY n
+            SELECT to_json(array_agg(s ORDER BY g)) FROM (SELECT n % 2 AS g, round(avg(x), 2) AS "A", sum(x), '1.0' AS s1, ARRAY['1'] AS s2 FROM t GROUP BY 1) s
+            SELECT to_json(t), x::text FROM generate_series(0, 1) g LEFT JOIN t ON n = g ORDER BY g
+            SELECT to_json(r), r::text FROM (SELECT n, ROW(x, 'a', ARRAY[x]) AS r FROM t) s ORDER BY n
+            SELECT y::text FROM t, LATERAL (SELECT x * 1.0 AS y) l WHERE y::text LIKE '%00' ORDER BY n
+            SELECT x::text, to_json(v) FROM (VALUES (1.0), (1.00), (1 / 8.0)) v(x)
+            SELECT (ms * 1e9 * 1e9 * 1e9)::float8, (ms::numeric * 1e9 * 1e9)::float8, (ms * 1e9 * 1e9 * 1e9)::text, timestamp '1970-01-01' + ms * interval '1 ms' FROM (SELECT 1767225600123 AS ms) s
+            SELECT (g * 1e-10 * 1e-10 * 1e-10 * 1e-10)::float8, (g * 1e9 * 1e9 * 1e9 * 1e9 * 1e9)::float8, interval '1 ms' * (g * 3000000000) FROM generate_series(1, 3) g
+            SELECT (sum(y + 1e18) * 1e9 * -1e9)::float8, ((1e15) * (1e15) * (1e15))::float8 FROM (SELECT n * 1000 * 1e9 * 1e9 AS y FROM t) s
+            SELECT avg(i), avg(-i), avg(i) FILTER (WHERE false), avg(i + interval '1 month' * (n / 3)) FROM (VALUES (1, interval '1 second'), (2, interval '1 day 1 second'), (3, interval '0')) v(n, i)
+            """;
+
+    private static final String EQUAL_DOCUMENTS_TABLE = """
+            WITH t(n, j) AS (VALUES (1, '{"a":1.50}'::jsonb), (2, '{"a":1.5}'), (3, '{"a":2}'), (4, NULL))
+            """;
+
+    private static final String OF_EQUAL_DOCUMENTS = """
+            SELECT j, count(*), array_agg(j ORDER BY n)::text FROM t GROUP BY j ORDER BY j
+            SELECT n, j->'a' AS a, ARRAY[j]::text FROM t GROUP BY n, 2, ARRAY[j] ORDER BY n
+            SELECT j::text, j->>'a' FROM t GROUP BY j, 2 ORDER BY j
+            SELECT DISTINCT j, n > 1 FROM t ORDER BY 1, 2
+            SELECT DISTINCT jsonb_array_elements('[1.0, 1, 2]') ORDER BY 1
+            SELECT count(*) FROM (SELECT j->'a' FROM t UNION SELECT '2.0') s
+            SELECT n, j, NULL FROM t EXCEPT SELECT 1, '{"a":1.500}', NULL ORDER BY n
+            SELECT count(*) FROM (SELECT j FROM t INTERSECT SELECT '{"a":2.0}') s
+            """;
+
     private static final String OF_CONSTANTS = """
             WITH RECURSIVE r(n, j) AS (SELECT 8, '8'::jsonb UNION ALL SELECT n + 1, to_jsonb(n + 1) FROM r WHERE j < '10') SELECT j FROM r ORDER BY j
             SELECT (a, b) IS NULL, (a, b) IS NOT NULL, (a, b) = (1, b), (a, b) <> (1, 2), (a, b) <= (1, 2), (a, b) NOT IN ((1, 2), (3, 4)) FROM unnest(ARRAY[0, 1, NULL]) a, unnest(ARRAY[2, 3, NULL]) b ORDER BY a, b
@@ -165,6 +215,8 @@ final class ExactQueries {
                         "SELECT floor(0.3 / 0.1), div(0.3, 0.1), 0.3 / 3 * 3 = 0.3, (5.0 / 2)::int, round(2.01 / 2, 2), 7 / 2",
                         "SELECT round(avg(x), 2), avg(x) * 3 = 3.015, avg(x) FILTER (WHERE x > 2) FROM (VALUES (1.00), (1.01)) v(x)"));
         OF_DOCUMENTS.lines().forEach(query -> queries.add(JSONB_TABLE + query));
+        OF_NUMBERS.lines().forEach(query -> queries.add(NUMERIC_TABLE + query));
+        OF_EQUAL_DOCUMENTS.lines().forEach(query -> queries.add(EQUAL_DOCUMENTS_TABLE + query));
         queries.addAll(OF_CONSTANTS.lines().toList());
         queries.addAll(NESTED.lines().toList());
         queries.add(randomPatterns(random));

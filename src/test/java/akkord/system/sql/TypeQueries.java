@@ -37,6 +37,41 @@ final class TypeQueries {
             SELECT (1.0 / 4)::text, (10 / 3.0)::text, (0.0 / 7)::text, (123456.789 / 0.03)::text, (1.0 / 3 / 3)::text, round(100.0 * 1 / 2, 1) || '%'
             SELECT ARRAY[1.5, 2.25, 3]::text, ROW(1.50::numeric)::text, a::text, to_json(a), a[1]::text, array_to_string(a, '|'), a::text[] FROM (SELECT ARRAY[1.5, 2.25] AS a) t
             SELECT coalesce(x, 0)::text, count(*) FROM (VALUES (1.50), (NULL)) t(x) GROUP BY coalesce(x, 0) ORDER BY 1
+            SELECT pg_typeof(round(1::bigint)), pg_typeof(nullif('a'::varchar, 'b'::text)), pg_typeof('a'::char(2)), pg_typeof(1::int2 + 1), pg_typeof(1::real * 2), pg_typeof(ascii('a')), pg_typeof(current_user), pg_typeof(1::oid), pg_typeof(pg_typeof(1))
+            SELECT pg_typeof(x), pg_typeof(sum(x) OVER ()), pg_typeof(ntile(2) OVER ()), pg_typeof(ARRAY(SELECT x)), pg_typeof(CASE WHEN x > 0 THEN 1::int2 ELSE 1 END), pg_typeof((SELECT avg(y) FROM unnest(ARRAY[x]) y)) FROM generate_series(1, 1) x
+            SELECT pg_typeof(1) = 'int4'::regtype, pg_typeof(1)::oid, pg_typeof(1.5) IN ('decimal', 'text'), pg_typeof(1)::text = 'int', pg_typeof(1) = 23
+            SELECT 65::"char", 'A'::"char"::int, '1'::"char"::int, 'é'::"char", 'é'::"char"::int, '\\101'::"char", ''::"char"::int, (-61)::"char", NULL::"char", 'a'::"char" = 'ab', 'a'::"char" = 'ab'::text
+            SELECT typtype::int, typtype = 'base', typtype IN ('base', 'enum'), CASE typtype WHEN 'b' THEN 'plain' ELSE typtype END, pg_typeof(typtype), pg_typeof(typname), pg_typeof(oid) FROM pg_type WHERE oid = 23
+            SELECT typtype FROM pg_type WHERE oid = 23 UNION SELECT 'other' ORDER BY 1
+            SELECT *, x, a.x, b.x FROM (VALUES ('a', 1::real), ('b', 16777216)) a(s, x) FULL JOIN (VALUES (1), (16777217)) b(x) USING (x) ORDER BY s
+            SELECT x / 3, count(*) FROM (VALUES (0.5), (0.1)) a(x) NATURAL JOIN (VALUES (0.5::real), (0.1)) b(x) JOIN (SELECT 0.5 AS x) c USING (x) WHERE x > 0 GROUP BY x ORDER BY x
+            SELECT *, x || '|' FROM (SELECT 1 AS n, 'a'::char(3) AS x) a JOIN (SELECT 'a '::varchar AS x, 1 AS n) b USING (x, n)
+            SELECT * FROM (SELECT 'a '::varchar AS x) a NATURAL RIGHT JOIN (VALUES ('a'::char(3)), ('b'::char(3))) b(x) ORDER BY x
+            SELECT (c, 1) = ('a ', 1), (c, 1) IN (('a', 1), ('b', 2)), (ARRAY[c])[1] = 'a ', cardinality(ARRAY[c]), ARRAY[c] = ARRAY['a'::char(2)], (ARRAY[c])[1] || '|' FROM (SELECT 'a'::char(3) AS c) t
+            SELECT count(DISTINCT (c, d)), count(t), array_length(array_agg(c), 1) FROM (SELECT 'a'::char(3) AS c, 'b'::char(2) AS d) t
+            SELECT a, a[1], length(a[1]), a[1] = 'a', 'a' = ANY (a), a::text, a::text[], a @> ARRAY['a'::char(2)], to_json(t), ARRAY(SELECT a[1]) FROM (SELECT ARRAY['a'::char(3)] AS a) t
+            SELECT c, c || '|', c LIKE 'a%', c = 'a', c IN ('a', 'x'), upper(c), c::varchar, c::char(4), c IN (SELECT 'a'::text) FROM (SELECT 'a'::char(2) AS c UNION ALL SELECT 'b'::char(3) UNION ALL SELECT 'c '::bpchar) t ORDER BY 1
+            SELECT date_trunc('month', d), d AT TIME ZONE 'Asia/Tokyo', date_trunc('year', d + 1) AT TIME ZONE 'UTC', date_trunc('day', max(d))::text, date_trunc('week', d)::date FROM (SELECT date '2026-07-15' AS d) t GROUP BY d
+            SELECT t::time, t::time(0), (t + interval '1 hour')::time, t::timetz FROM (SELECT timestamptz '2026-07-15 23:30:00.6Z' AS t) s
+            SELECT sha256('a'), sha256(b), sha256(sha256('a')), sha256('\\x6162'), sha256('é'), length(sha256(b)), sha256(b)::text, 'x' || sha256(b), md5(sha256(b)), ARRAY[sha256(b)], sha256(b) = sha256('a'), encode(sha256(b), 'hex') FROM (SELECT 'a'::bytea AS b) t
+            SELECT 'pg_class'::regclass, 1259::regclass || '!', 'pg_index'::regclass::text, 'pg_class'::regclass::oid, ARRAY['pg_type'::regclass], 0::regclass, 7::regclass, ('pg_' || 'class')::regclass::int, 11::regnamespace
+            SELECT 'int4'::regtype, 'varchar(3)'::regtype, 'INT[]'::regtype, 'money'::regtype::oid, '{int8,bool}'::regtype[], to_regtype('int8'), ROW(23::regtype, 1)::text, to_json(23::regtype), concat(CAST(25 AS regtype))
+            SELECT t, t = 23, coalesce(t, 'text'), array_agg(t)::text FROM (SELECT oid::regtype AS t FROM pg_type WHERE oid IN ('int'::regtype, 16, 20)) s GROUP BY t ORDER BY t
+            SELECT s SIMILAR TO p, s NOT SIMILAR TO p || '%', s SIMILAR TO '(a|b)+'::text FROM (VALUES ('ab', '[a-z]+'), ('ab', 'a.'), ('ab', '_'), ('ab', NULL)) t(s, p)
+            SELECT * FROM (SELECT n + 1 FROM generate_series(1, 2) n) a NATURAL JOIN (SELECT n + 1 FROM generate_series(2, 3) n) b
+            SELECT (SELECT id::text) FROM (SELECT 1 AS id) o
+            SELECT to_json(t), to_json(u) FROM (SELECT 1.5 / 2, 1::int, 'a'::text, 1::float8, 1.5::numeric, date '2026-01-01', ARRAY[1]) t, (SELECT true) u
+            SELECT *, "A", a FROM (SELECT 1 AS "A", 2 AS a, 1 + 1, 2.5 + 1, 3 AS k) t JOIN (SELECT 3 AS k) u USING (k)
+            SELECT 'ab'::bytea = '\\x6162', count(*) FROM (SELECT 1, 3 x) a NATURAL JOIN (SELECT 2, 3 x) b
+            SELECT (SELECT y FROM (SELECT 2 x) a, LATERAL (SELECT x AS y) s), (SELECT y FROM (SELECT 2 x) a, (SELECT x AS y) s) FROM (SELECT 1 x) o, LATERAL (VALUES (x)) s
+            SELECT (ARRAY[[1, 2], [3, 4]])[2:2][:], (1.50e-25 * 2)::text, round(5, n)::text, pg_typeof('a'::unknown) FROM (SELECT 2 n) t
+            SELECT * FROM (VALUES (timestamp '2026-01-01'), ('2026-01-01 10:00:00.1234567')) t(x)
+            SELECT '101'::bit(3), '101'::bit(2), '101'::bit(5), '101'::bit varying(2), '101'::bit varying(5), 5::bit(8), (-2)::bit(40), 5::bit, 300::bit(8)::int, 6::bit(4) & 3::bit(4)
+            SELECT count(*) FROM (SELECT 16777216::real x) a JOIN generate_series(16777216, 16777217) x USING (x)
+            SELECT *, b.j FROM (VALUES ('[1.5]'::jsonb), ('2')) a(j) FULL JOIN (VALUES ('[1.50]'::jsonb), ('3')) b(j) USING (j) ORDER BY 1
+            SELECT i / 3, i / 7.0, i * 3, i * 0.3, i / -2, 2 * i / '4' FROM (VALUES (interval '5 months 4 days 2.000001 s'), (interval '-1 month 10 days -5 us'), (interval '3 us'), (NULL)) t(i)
+            SELECT avg(DISTINCT i), avg(time '10:00' + i), avg(time '10:00'), (timestamp '2026-01-01 00:00:00.001' - timestamp '2026-01-01') * 3000000000 FROM (VALUES (interval '1 s'), ('1 s'), ('2 s'), (NULL)) t(i)
+            SELECT date_bin('1 day', d, '2026-01-01'), date_bin('1 day', d, timestamp '2026-01-01') FROM (SELECT date '2026-02-15' AS d) t
             """;
 
     private TypeQueries() {}

@@ -153,13 +153,34 @@ CREATE MACRO pg_fraction_quotient(a, b, d) AS pg_fraction(pg_numerator(a, d), pg
 CREATE MACRO pg_fraction_product(a, b, d_a, d_b, d) AS pg_fraction(pg_numerator(a, d_a) * pg_numerator(b, d_b), d);
 CREATE MACRO pg_fraction_round(a, digits, d_a, d) AS pg_fraction(round(pg_numerator(a, d_a) / (d_a / d)), d);
 
--- NumericScales and NumbersAsText call these.
-CREATE MACRO pg_scale(number, candidates) AS CAST(akkord_scale(CAST(number AS VARCHAR), candidates) AS INTEGER);
-CREATE MACRO pg_written_scale(value) AS CAST(akkord_written_scale(pg_text(value), '') AS INTEGER);
-CREATE MACRO pg_scale_unless_null(number, scale) AS CASE WHEN number IS NOT NULL THEN scale END;
-CREATE MACRO pg_scale_if_equal(a, b, scale) AS CASE WHEN a = b THEN scale END;
-CREATE MACRO pg_numeric_operation(a, b, operation) AS akkord_numeric_operation(a, operation || b);
+-- Intervals calls these.
+CREATE MACRO pg_months(span) AS 12 * year(span) + month(span);
+CREATE MACRO pg_microseconds(span) AS 60000000 * (60 * hour(span) + minute(span)) + microsecond(span);
+CREATE MACRO pg_time_as_interval(clock) AS to_microseconds(epoch_us(clock));
+CREATE MACRO pg_divided_interval(m, d, us, divisor) AS CAST(akkord_interval_quotient(m || ' ' || d || ' ' || us, CAST(CAST(divisor AS DOUBLE) AS VARCHAR)) AS INTERVAL);
+CREATE MACRO pg_interval_quotient(span, divisor) AS list_transform([{'s': span, 'd': divisor}],
+    lambda __q: pg_divided_interval(pg_months(__q['s']), day(__q['s']), pg_microseconds(__q['s']), __q['d']))[1];
+CREATE MACRO pg_interval_mean(spans) AS list_transform([spans], lambda __l:
+    pg_interval_quotient(list_reduce(__l, lambda __a, __b: coalesce(__a + __b, __a, __b)), list_count(__l)))[1];
+
+-- NumericFormulas and NumbersAsText call these.
+CREATE MACRO pg_varchar(text) AS CAST(text AS VARCHAR) || '';
+CREATE MACRO pg_unless_null(value, text) AS CASE WHEN value IS NOT NULL THEN text END;
+CREATE MACRO pg_either(a, b) AS coalesce(a, b);
+CREATE MACRO pg_scale(text) AS strlen(split_part(text, '.', 2));
+CREATE MACRO pg_written_number(value) AS CAST(akkord_written_number(CAST(value AS VARCHAR), typeof(value)) AS JSON);
+CREATE MACRO pg_written_numbers(list) AS list_transform(list, lambda __n: pg_written_number(__n));
+CREATE MACRO pg_text_among(number, numbers, texts) AS texts[list_position(numbers, number)];
+CREATE MACRO pg_texts_among(list, numbers, texts) AS list_transform([{'l': list, 'n': numbers, 't': texts}],
+    lambda __a: list_transform(__a['l'], lambda __n: pg_text_among(__n, __a['n'], __a['t'])))[1];
+CREATE MACRO pg_numeric_operation(a, b, operation) AS CAST(akkord_numeric_operation(a, operation || b) AS JSON);
+CREATE MACRO pg_numeric_key(text) AS akkord_numeric_key(text, '');
+CREATE MACRO pg_numeric_of_key(sort_key) AS CAST(split_part(sort_key, ':', -1) AS JSON);
+CREATE MACRO pg_numeric_addend(text) AS CAST(akkord_numeric_addend(text, '') AS BIGNUM);
+CREATE MACRO pg_numeric_sum(total, scale) AS CAST(akkord_numeric_sum(CAST(total AS VARCHAR), CAST(scale AS VARCHAR)) AS JSON);
 CREATE MACRO pg_numeric_text(number, scales) AS akkord_numeric_text(CAST(number AS VARCHAR), CAST(scales AS VARCHAR));
+CREATE MACRO pg_numeric_number(number, scales) AS CAST(pg_numeric_text(number, scales) AS JSON);
+CREATE MACRO pg_numeric_digits(number, digits) AS pg_numeric_number(number, greatest(digits, 0));
 CREATE MACRO pg_numeric_json(number, scales) AS CAST(akkord_numeric_json(CAST(number AS VARCHAR), CAST(scales AS VARCHAR)) AS JSON);
 CREATE MACRO pg_numeric_texts(list, scales) AS list_transform(list, lambda __n: pg_numeric_text(__n, scales));
 CREATE MACRO pg_numeric_jsons(list, scales) AS list_transform(list, lambda __n: pg_numeric_json(__n, scales));
@@ -225,10 +246,34 @@ CREATE MACRO pg_series_start(start, stop) AS cast_to_type(start, replace_type(co
 CREATE MACRO pg_field_types(fields) AS json_type(to_json(pg_json_as_text(fields)), '$.*');
 CREATE MACRO pg_row_is_null(fields) AS coalesce(list_distinct(pg_field_types(fields)) = ['NULL'], true);
 CREATE MACRO pg_row_is_not_null(fields) AS coalesce(NOT list_contains(pg_field_types(fields), 'NULL'), false);
-CREATE MACRO pg_unknown_type() AS CAST('unknown' AS VARCHAR);
+-- The value stays in the expression, since it may be an aggregate.
+CREATE MACRO pg_type_name(value, name) AS left(typeof(value), 0) || name;
+CREATE MACRO pg_zoned_date(value) AS replace_type(value, NULL::DATE, NULL::TIMESTAMPTZ);
+CREATE MACRO pg_local_time(value) AS replace_type(value, NULL::TIMESTAMPTZ, NULL::TIMESTAMP);
+-- A cast to bit(n) keeps the last bits of an integer, and the first of other values.
+CREATE MACRO pg_bits(value, n) AS list_transform([CAST(CAST(value AS BIT) AS VARCHAR)], lambda __b:
+    CAST(CASE WHEN typeof(value) LIKE '%INT%' THEN right(repeat(__b[1], n) || __b, n) ELSE rpad(__b, n, '0') END AS BIT))[1];
+CREATE MACRO pg_bytea(text) AS CAST(text AS BLOB);
+CREATE MACRO pg_sha256(bytes) AS unhex(sha256(bytes));
+CREATE MACRO postgres_encode_2(bytes, format) AS CASE WHEN lower(format) = 'hex' THEN lower(hex(CAST(bytes AS BLOB)))
+    ELSE pg_refuse('encode has only the format hex' || left(format, 0)) END;
+-- A "char" is one signed byte. It is held as its text, which is octal beyond ASCII.
+CREATE MACRO pg_char_byte(text) AS CASE WHEN regexp_full_match(text, '\\[0-3][0-7][0-7]')
+    THEN 64 * ascii(text[2]) + 8 * ascii(text[3]) + ascii(text[4]) - 73 * ascii('0') ELSE CAST('0x0' || left(hex(text), 2) AS INTEGER) END;
+CREATE MACRO pg_char_code(text) AS (pg_char_byte(text) + 128) % 256 - 128;
+CREATE MACRO pg_char(value) AS list_transform(
+    [CASE WHEN typeof(value) LIKE '%INT%' THEN (CAST(value AS TINYINT) + 256) % 256 ELSE pg_char_byte(CAST(value AS VARCHAR)) END],
+    lambda __b: CASE WHEN __b = 0 THEN '' WHEN __b < 128 THEN chr(__b) ELSE printf('\%o', __b) END)[1];
+-- The macros of ObjectNames call these.
+CREATE MACRO pg_object_name(oid, names) AS coalesce(names[oid], oid);
+CREATE MACRO pg_object_oid(name, oids) AS CAST(coalesce(oids[name], oids[replace(name, '"', '')],
+    oids[regexp_replace(lower(trim(name)), '^"?pg_catalog"?\.|"|\s*\([\d, ]*\)', '', 'g')], name) AS BIGINT);
 CREATE MACRO pg_row_or_null(fields, is_present) AS CASE WHEN is_present THEN fields END;
 CREATE MACRO pg_unpadded(text, length) AS rtrim(text, ' ');
 CREATE MACRO pg_untrimmed(text, length) AS text;
+CREATE MACRO pg_trimmed(text) AS rtrim(text, ' ');
+CREATE MACRO pg_trimmed_texts(list) AS list_transform(list, lambda __text: pg_trimmed(__text));
+CREATE MACRO pg_padded_nullif(text, other) AS CASE WHEN pg_trimmed(text) = other THEN NULL ELSE text END;
 CREATE MACRO pg_without_padding(text, width) AS coalesce(pg_refuse(CASE WHEN length(text) < width OR ends_with(text, ' ')
     THEN 'the trailing spaces of a char(n) or bpchar cannot be kept here; cast it to text, or write rpad(value, n, '' '')' END), text);
 CREATE MACRO pg_padded(text, length) AS rpad(text, length, ' ');

@@ -123,18 +123,10 @@ class QueriesTest {
             s ~ (s || '\\b') FROM t; write \\y; t
             s SIMILAR TO 'a\\b' FROM t; write \\y; t
             regexp_replace(s, s || '\\B', '') FROM t; write \\y; a
-            count(*) FROM t GROUP BY d::jsonb; write jsonb_trim_scale; 1
-            count(*) FROM (SELECT d::jsonb FROM t UNION SELECT '[2]'); write jsonb_trim_scale; 3
-            count(*) FROM (SELECT d::jsonb FROM t) a JOIN (SELECT '[1]'::jsonb AS d) b USING (d); write jsonb_trim_scale; 1
-            count(*) FROM t GROUP BY ARRAY[d::jsonb]; write jsonb_trim_scale; 1
             count(DISTINCT s) = '1.4' FROM t; cast the value to numeric; t
-            pg_typeof(round(1::bigint)); cannot tell; bigint
-            pg_typeof(nullif(s::varchar, s)) FROM t; cannot tell; varchar
             make_date(2026, 1, 1) EXCEPT SELECT 'Jan 1 2026'; type of the other side; 2026-01-01
             (SELECT to_json(g) FROM (SELECT 1 AS a) g) FROM generate_series(1, 1) g; nearer table; {"a":1}
-            x FROM (SELECT 1, 3 x) a NATURAL JOIN (SELECT 2, 3 x) b; without a name; 3
             (ARRAY[[1, 2]])[1]; write list_extract; {1,2}
-            'ab'::bytea = '\\x6162'; need a cast; f
             '03/04/26'::date; four-digit year; 0003-04-26
             0x10; must be decimal; 0
             x'1f'; bit strings; \\x1f
@@ -619,5 +611,24 @@ class QueriesTest {
         assertThat(node.rows("SELECT 2 ^ max(n), make_date(max(n), 1, 1), max(n)::text FROM orders"))
                 .containsExactly("256|0008-01-01|8");
         assertThatThrownBy(() -> node.rows("SELECT exp(1000)")).hasMessageContaining("out of range");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            n::real; n
+            s::char(3); s::varchar
+            """)
+    void aLiveJoinConvertsItsCommonColumn(String left, String right) {
+        node.topic("people").setCompactionLagMs(0);
+        node.write("people", "a={'n':16777216,'s':'a ','name':'Ada'}", "b={'n':16777217,'s':'b','name':'Bo'}");
+        node.write("t", "{'n':16777216,'s':'a'}");
+
+        new NamedQuery(
+                        node,
+                        "SELECT name FROM (SELECT " + left + " AS x FROM t) a JOIN (SELECT name, " + right
+                                + " AS x FROM latest.people) b USING (x)")
+                .run();
+
+        assertThat(node.read("out")).containsExactly("{'name':'Ada'}");
     }
 }

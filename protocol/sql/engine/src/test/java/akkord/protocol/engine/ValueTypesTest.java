@@ -38,11 +38,9 @@ class ValueTypesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            x::text FROM (SELECT 1.0 / 4 AS x) t; round(value, 2)
-            x::text FROM (VALUES (1.0), (1.00)) t(x); round(value, 2)
-            t::text FROM (VALUES (1.5), (2.25)) t(x); numeric(20, 2)
+            sqrt(2.0)::text; round(value, 2)
+            x::text FROM (SELECT random()::numeric / 4 AS x) t; round(value, 2)
             'a'::char(2) UNION SELECT 'b'::char(3); cast it to text
-            (ARRAY['a'::char(2)])[1]; cast it to text
             (ARRAY[1] || '{2}') IS NULL; write ARRAY
             current_date > '03/04/26'; four-digit year
             age(timestamp '2026-01-02', '2026-01-01 10:00:00.1234567'); needs a cast
@@ -61,6 +59,10 @@ class ValueTypesTest {
             avg(extract(epoch FROM interval '20 seconds') / 6) / 10; 0.33333333333333337;
             pg_typeof(avg(1)), pg_typeof(sum(1)); numeric|bigint;
             sqrt(2.0); 1.4142135623730951; double precision
+            sum(0.1::real) FROM generate_series(1, 100); 10; sum of real values
+            to_json(2.0 ^ 2); 4; trailing zeros
+            to_json(t) FROM (SELECT sum(1.50), sum('2.0'::text::numeric)) t; {"sum":1.50,"sum_1":2.0}; suffix
+            x::text FROM (SELECT 1 AS k, sum('2.50'::text::numeric) AS x GROUP BY ALL) t; 2.50;
             """)
     void anEverydayFormHasItsResultAndNotice(String select, String result, String notice) {
         assertThat(node.rows("SELECT " + select)).containsExactly(result);
@@ -83,6 +85,49 @@ class ValueTypesTest {
 
         assertThat(node.rows("SELECT round(n, 1)::text, round(avg(p), 2) || ' EUR' FROM t GROUP BY n"))
                 .containsExactly("3.0|1.50 EUR");
+        assertThat(node.rows("SELECT to_json(s), to_json(r) FROM (SELECT p, round(p, 2) AS r FROM t) s"))
+                .containsExactly("{\"p\":1.5,\"r\":1.50}|1.50");
+    }
+
+    @Test
+    void anIntegerColumnKeepsItsScaleInAUnion() {
+        node.write("t", "{}");
+
+        assertThat(node.rows("SELECT x::text FROM (SELECT 1.5::numeric(5, 2) AS x UNION ALL SELECT _offset FROM t) u"))
+                .containsExactly("1.50", "0");
+    }
+
+    @Test
+    void aProductOfAFieldAndLargeLiteralsDoesNotOverflow() {
+        node.write("t", "{'ms':1767225600123}");
+
+        assertThat(node.rows("SELECT ms * 1e9 * 1e9 * 1e9, timestamp '1970-01-01' + ms * interval '1 ms' FROM t"))
+                .containsExactly("1.767225600123e+39|2026-01-01 00:00:00.123");
+        assertThat(node.notices).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            max((doc->>'v')::numeric) || '' AS s FROM t; 10.0
+            m::text AS s FROM (SELECT avg(v) AS m FROM (SELECT *, (doc->>'v')::numeric AS v FROM t) a) b; 9.7500000000000000
+            v, v::text AS s FROM (SELECT (doc->>'v')::numeric AS v FROM t) a GROUP BY v; 10.0 9.50
+            """)
+    void aLiveQueryKeepsTheTextOfANumericValueThroughARestart(String select, String texts) {
+        node.write("t", "{'doc':{'v':10.0}}");
+        NamedQuery query = new NamedQuery(node, "SELECT " + select);
+        query.run();
+        node.write("t", "{'doc':{'v':9.50}}");
+        query.run();
+
+        assertThat(node.rows("SELECT s FROM latest.out ORDER BY s")).containsExactly(texts.split(" "));
+    }
+
+    @Test
+    void aLiveQueryWithATextOfUnknownScaleIsRefusedBeforeItRuns() {
+        node.write("t", "{'s':'2'}");
+
+        assertThatThrownBy(() -> new NamedQuery(node, "SELECT sqrt(s::numeric) || '' AS r FROM t").run())
+                .hasMessageContaining("trailing zeros");
     }
 
     @Test

@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Creates the tables of catalog.sql that one statement names, as temporary tables of its connection. A topic is a table in the schema
@@ -42,9 +44,9 @@ public final class Catalog {
     private static final int OIDS = 1_000_000_000;
     private static final String INFORMATION_SCHEMA = "information_schema";
 
-    /** Oids that clients name, as in {@code 'pg_class'::regclass}. */
-    private static final Map<String, Long> SYSTEM_OIDS =
-            Map.of("pg_class", 1259L, "pg_type", 1247L, "pg_proc", 1255L, "pg_namespace", 2615L, "pg_attribute", 1249L);
+    private static final Pattern CHAR_COLUMNS = Pattern.compile(
+            "rel(persistence|kind|replident)|att(storage|compression|identity|generated)|typ(type|category|delim)|datlocprovider"
+                    + "|(am|con|confupd|confdel|dep)type|polcmd|prokind");
 
     /** The statement that creates each table, by its name. Those of the information schema have it as a prefix. */
     private static final Map<String, String> DEFINITIONS = definitions();
@@ -88,8 +90,49 @@ public final class Catalog {
         String schema = path.size() > 1 ? path.get(0) : "";
         boolean hasSchema = Set.of("public", "latest", "pg_catalog").contains(schema);
         String name = String.join(".", path.subList(hasSchema ? 1 : 0, path.size()));
-        if (name.startsWith("pg_") && DEFINITIONS.containsKey(name)) return SYSTEM_OIDS.getOrDefault(name, 1L);
+        if (name.startsWith("pg_") && DEFINITIONS.containsKey(name))
+            return ObjectNames.ofSystemTables().oid(name);
         return oids().getOrDefault(topics.get(name).name(), 0L) + (schema.equals("latest") ? 1 : 0);
+    }
+
+    /** Returns PostgreSQL's type of a column of the catalogue. */
+    public static String typeOf(DuckSession.Column column) {
+        String name = column.name();
+        if (CHAR_COLUMNS.matcher(name).matches()) return "char";
+        String type = ResultType.of(column.type()).name();
+        if (type.equals("text") && name.matches(".+(name|owner|_schema|_catalog)")) return "name";
+        return type.equals("int8") && !name.matches("n_live_tup|seq(?!.*id).*") ? "oid" : type;
+    }
+
+    /** Defines the conversions between names and numbers that a word of a statement needs, such as {@code regclass}. */
+    public void prepare(String word) {
+        switch (word) {
+            case "regtype", "to_regtype", "pg_typeof" -> define("regtype", ObjectNames::ofTypes);
+            case "regclass" -> define(word, this::relations);
+            case "regrole" -> define(word, () -> new ObjectNames().add(10, quoted(user), user));
+            case "regnamespace" ->
+                define(word, () -> new ObjectNames()
+                        .add(11, "pg_catalog")
+                        .add(2200, "public")
+                        .add(2201, "latest")
+                        .add(2202, INFORMATION_SCHEMA));
+            default -> {}
+        }
+    }
+
+    private void define(String type, Supplier<ObjectNames> names) {
+        if (created.add(type)) names.get().macros(type).forEach(duck::execute);
+    }
+
+    private ObjectNames relations() {
+        ObjectNames names = ObjectNames.ofSystemTables();
+        oids().forEach((topic, oid) -> names.add(oid, quoted(topic), topic, "public." + topic)
+                .add(oid + 1, "latest." + quoted(topic), "latest." + topic));
+        return names;
+    }
+
+    private static String quoted(String name) {
+        return name.matches("[a-z_][a-z0-9_]*") ? name : Lexer.quoteName(name);
     }
 
     private static String key(String schema, String name) {

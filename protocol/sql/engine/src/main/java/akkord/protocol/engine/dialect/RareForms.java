@@ -12,11 +12,10 @@ public final class RareForms {
     public static void check(String statement) {
         for (Tokens in = new Tokens(statement); !in.atEnd(); in.next()) {
             boolean hasArguments = in.peek(1).is("(");
-            if ((in.peek(0).is("bit") && hasArguments)
-                    || (in.peek(0).is("x")
-                            && isString(in.peek(1))
-                            && in.peek(0).end() == in.peek(1).start()))
-                throw refusal(in, "bit strings are not supported; write an integer, or '\\x1f'::bytea");
+            if (in.peek(0).is("x")
+                    && isString(in.peek(1))
+                    && in.peek(0).end() == in.peek(1).start())
+                throw refusal(in, "hexadecimal bit strings are not supported; write an integer, or '\\x1f'::bytea");
             if (in.peek(0).is("json_object")
                     && hasArguments
                     && in.peek(2).text().matches("(?s)\\{.*}"))

@@ -16,6 +16,7 @@ import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,12 @@ public final class TokenDialect {
 
     /** The macro around a number in the path of {@code #>}. Without an argument it stands for the empty path. */
     public static final String PATH_STEP = "pg_path_step";
+
+    /** Marks the start of a computed pattern of SIMILAR TO, which DuckDB parses as a call of its own {@code regexp_full_match}. */
+    static final String SIMILAR_PATTERN = "akkord_similar";
+
+    /** The alias of a second subquery around each LATERAL one, since the syntax tree lacks that word. */
+    static final String LATERAL = "akkord_lateral";
 
     private static final int PARAMETERS_MAX = 65_535;
     private static final int DECIMAL_DIGITS_MAX = 38;
@@ -75,6 +82,9 @@ public final class TokenDialect {
     /** For each open parenthesis, whether it is that of a CAST. */
     private final Deque<Boolean> inCast = new ArrayDeque<>();
 
+    /** The places of the closing parentheses of LATERAL subqueries. */
+    private final Set<Integer> lateralEnds = new HashSet<>();
+
     private boolean expectsType;
 
     private TokenDialect(SqlRequest request, ToLongFunction<String> relationOid, boolean isLegacy) {
@@ -87,7 +97,10 @@ public final class TokenDialect {
     /** With {@code describe_only} the parameters stay. @param relationOid for {@code 'name'::regclass} */
     public static String translate(SqlRequest request, ToLongFunction<String> relationOid, boolean isLegacy) {
         TokenDialect dialect = new TokenDialect(request, relationOid, isLegacy);
-        while (!dialect.in.atEnd()) dialect.next();
+        while (!dialect.in.atEnd()) {
+            dialect.next();
+            if (!isLegacy) dialect.markLateral();
+        }
         String sql = dialect.out.toString();
         if (sql.indexOf('\0') >= 0)
             throw new SqlFailure(SqlState.CHARACTER_NOT_IN_REPERTOIRE, "text cannot contain the character U+0000");
@@ -98,6 +111,19 @@ public final class TokenDialect {
     public static String duckType(String type) {
         SqlType element = element(type);
         return (element == SqlType.NUMERIC ? BARE_NUMERIC : element.typeName()) + (SqlType.isArray(type) ? "[]" : "");
+    }
+
+    private void markLateral() {
+        if (lateralEnds.remove(in.peek(-1).start())) out.append(" " + LATERAL + ")");
+        if (!in.peek(-1).is("lateral") || !in.peek(0).is("(")) return;
+        int ahead = 0;
+        for (int depth = 1; depth > 0; ) {
+            Token token = in.peek(++ahead);
+            if (token.kind() == Kind.END) return;
+            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+        }
+        lateralEnds.add(in.peek(ahead).start());
+        out.append(" (from ");
     }
 
     private void next() {
@@ -176,24 +202,17 @@ public final class TokenDialect {
         Optional<String> pattern = request.getDescribeOnly() && in.peek(0).kind() == Kind.PARAMETER
                 ? Optional.of("")
                 : untypedText(in.peek(0));
-        if (pattern.isEmpty() || in.peek(1).isAny("escape", "||", "::"))
-            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "SIMILAR TO takes a constant pattern, without ESCAPE");
-        String regex = java.util.regex.Pattern.compile("(?s)\\\\.|\\[\\^?]?(?:\\[:\\w+:]|\\\\.|[^]])*]|[%_.^$]")
-                .matcher(pattern.get())
-                .replaceAll(part -> java.util.regex.Matcher.quoteReplacement(
-                        switch (part.group()) {
-                            case "%" -> ".*";
-                            case "_" -> ".";
-                            case "\\\"" -> ")(?:";
-                            case ".", "^", "$" -> "\\" + part.group();
-                            default -> part.group();
-                        }));
+        if (in.peek(1).is("escape")) throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "SIMILAR TO takes no ESCAPE");
+        if (pattern.isEmpty() || in.peek(1).isAny("||", "::")) {
+            out.append("similar to " + SIMILAR_PATTERN + "() || ");
+            return true;
+        }
         Token token = in.next();
         out.append("similar to ")
                 .append(
                         request.getDescribeOnly() && token.kind() == Kind.PARAMETER
                                 ? parameter(token)
-                                : Lexer.quoteString(wholeText("^(?:" + regex + ")$")));
+                                : Lexer.quoteString(wholeText(Regex.ofSimilar(pattern.get()))));
         return true;
     }
 
@@ -247,6 +266,9 @@ public final class TokenDialect {
         int type = cast + (in.peek(cast + 1).is("pg_catalog") ? 3 : 1);
         if (!in.peek(cast).is("::") || !OBJECT_TYPES.contains(in.peek(type).name())) return false;
         if (literal.isPresent() && !in.peek(type).isAny("regclass", "regproc")) return false;
+        if (!isLegacy
+                && !in.peek(type).is("regproc")
+                && (literal.isEmpty() || in.peek(type + 1).is("["))) return false;
         // The catalogue has functions by their bare names. JDBC finds the array types by one.
         literal.ifPresent(name -> out.append(
                 in.peek(type).is("regproc") ? Lexer.quoteString(name.replaceFirst("^pg_catalog\\.", "")) : oid(name)));
@@ -255,7 +277,8 @@ public final class TokenDialect {
     }
 
     private String oid(String relation) {
-        return relation.matches("\\d+") ? relation : Long.toString(relationOid.applyAsLong(relation));
+        String number = relation.matches("\\d+") ? relation : Long.toString(relationOid.applyAsLong(relation));
+        return isLegacy ? number : number + "::" + TypeDialect.standIn("regclass", 0);
     }
 
     /** {@code = ANY ('{1,2}')} becomes IN, whose literals take the type of the left side. */

@@ -36,6 +36,15 @@ public final class TreeDialect {
     /** Marks an arrow whose key looks like a path, after a value that may be {@code json}. */
     public static final String PATH_NOTE = Trees.NOTE + "path";
 
+    /** Marks an array whose {@link Trees#TYPE_NOTE} is that of its elements. */
+    public static final String ARRAY_NOTE = Trees.NOTE + "array";
+
+    /** Marks a subquery in FROM that sees the columns to its left. */
+    public static final String LATERAL_NOTE = Trees.NOTE + "lateral";
+
+    /** The digits after the point with which a literal was written that is held as a double. */
+    public static final String SCALE_NOTE = Trees.NOTE + "scale";
+
     /** The names of the types that hold microseconds. */
     public static final Pattern ROUNDED_TIMES = Pattern.compile("(?i)interval|time(stamp)?(tz| with time zone)?");
 
@@ -58,7 +67,7 @@ public final class TreeDialect {
 
     private static final String DIGITS_CHECK = "pg_count_long_numbers";
 
-    private static final String UNNAMED = "?column?";
+    static final String UNNAMED = "?column?";
 
     private static final Set<String> USER_NAMES = Set.of("current_user", "session_user", "current_role", "user");
 
@@ -97,17 +106,20 @@ public final class TreeDialect {
     }
 
     public void translate(ObjectNode query) {
+        for (ObjectNode table : Trees.all(
+                query,
+                node -> node.has("subquery")
+                        && node.at("/subquery/node/from_table/alias").asText().equals(TokenDialect.LATERAL)))
+            table.put(LATERAL_NOTE, true).set("subquery", table.at("/subquery/node/from_table/subquery"));
         for (ObjectNode select : Trees.all(query, node -> node.has("select_list")))
             for (JsonNode item : select.path("select_list")) name((ObjectNode) item, nameOf(item));
         for (JsonNode item : firstSelect(query).path("select_list"))
-            if (!Trees.is(item, "COLUMN_REF")
-                    && !Trees.any(
-                            item,
-                            part -> Trees.is(part, "STAR")
-                                    && (part == item || part.path("columns").asBoolean())))
-                name((ObjectNode) item, UNNAMED);
+            if (needsName(item)) name((ObjectNode) item, UNNAMED);
+        Trees.all(query, node -> Trees.functionName(node).equals("regexp_full_match"))
+                .forEach(this::translateSimilar);
         JsonbDialect jsonb = new JsonbDialect(duck);
         if (!isLegacy) {
+            nameTableColumns(query);
             for (JsonNode select : Trees.all(query, node -> node.has("select_list")))
                 unnestSeries(select.path("select_list"));
             new TypeDialect(duck).translate(query);
@@ -129,6 +141,46 @@ public final class TreeDialect {
         elementsByAlias(query);
         Trees.all(query, node -> Trees.isTable(node) && Trees.type(node).equals("TABLE_FUNCTION"))
                 .forEach(TreeDialect::nameSingleColumn);
+    }
+
+    /** Converts a computed pattern of SIMILAR TO. */
+    private void translateSimilar(ObjectNode call) {
+        for (ObjectNode marked : Trees.all(
+                call,
+                node -> Trees.functionName(node).equals("||")
+                        && Trees.functionName(node.at("/children/0")).equals(TokenDialect.SIMILAR_PATTERN))) {
+            Trees.replace(marked, (ObjectNode) marked.at("/children/1"));
+            wrap(duck, (ObjectNode) call.at("/children/1"), TokenDialect.SIMILAR_PATTERN, "''");
+        }
+    }
+
+    /** Names the remaining columns of subqueries in FROM and WITH. DuckDB would name them by their rewritten text. */
+    private static void nameTableColumns(ObjectNode query) {
+        for (JsonNode table :
+                Trees.all(query, node -> node.has("aliases") || (Trees.isTable(node) && node.has("subquery"))))
+            for (JsonNode item : firstSelect(table.at(table.has("subquery") ? "/subquery/node" : "/query/node"))
+                    .path("select_list")) if (needsName(item)) name((ObjectNode) item, defaultName(item));
+    }
+
+    private static boolean needsName(JsonNode item) {
+        return !Trees.is(item, "COLUMN_REF")
+                && !Trees.is(item, "STAR")
+                && !Trees.any(
+                        item,
+                        part -> Trees.is(part, "STAR") && part.path("columns").asBoolean());
+    }
+
+    private static String defaultName(JsonNode item) {
+        if (!item.path("alias").asText().isEmpty()) return item.path("alias").asText();
+        if (item.path("subquery_type").asText().equals("SCALAR"))
+            return defaultName(firstSelect(item.at("/subquery/node")).at("/select_list/0"));
+        return switch (Trees.type(item)) {
+            case "COLUMN_REF" -> Trees.columnName(item);
+            case "OPERATOR_CAST" -> TypeDialect.columnName(item.path("cast_type"));
+            case "ARRAY_CONSTRUCTOR" -> "array";
+            case "ARRAY_EXTRACT", "ARRAY_SLICE" -> defaultName(item.at("/children/0"));
+            default -> nameOf(item).isEmpty() ? UNNAMED : nameOf(item);
+        };
     }
 
     /** In a select list {@code generate_series} gives rows. It stays DuckDB's list as the argument of a function for lists. */
@@ -153,15 +205,8 @@ public final class TreeDialect {
                     .put("alias", alias);
             subquery.set("column_name_alias", table.get("column_name_alias"));
             subquery.withArray("/subquery/node/select_list").removeAll().add(call.put("alias", alias));
-            table.removeAll().setAll(subquery);
+            table.removeAll().put(LATERAL_NOTE, true).setAll(subquery);
         }
-    }
-
-    /** Whether the table has the form that {@link #selectFromScalars} gives it. */
-    public static boolean isScalarInFrom(JsonNode table) {
-        JsonNode call = table.at("/subquery/node/select_list/0");
-        return call.path("alias").equals(table.path("alias"))
-                && SCALARS_IN_FROM.stream().anyMatch(Trees.functionName(call)::contains);
     }
 
     /** DuckDB computes an aggregate's argument also for the rows that FILTER leaves out, and so fails {@code sum(a / b) FILTER (WHERE b > 0)}. */
@@ -214,6 +259,8 @@ public final class TreeDialect {
             return column.isEmpty() ? nameOf(child) : column.get(column.size() - 1);
         }
         if (Trees.is(item, "CASE")) return "case";
+        if (Trees.type(item).equals("STRUCT_EXTRACT"))
+            return Trees.literal(item.at("/children/1")).orElse("");
         if (Trees.type(item).equals("OPERATOR_COALESCE")) return "coalesce";
         if (Trees.is(item, "SUBQUERY") && item.path("subquery_type").asText().equals("EXISTS")) return "exists";
         if (Trees.is(item, "SUBQUERY") && item.path("subquery_type").asText().equals("SCALAR"))
@@ -277,7 +324,14 @@ public final class TreeDialect {
             case "make_date", "make_timestamp", "make_timestamptz" -> {
                 if (expression.path("children").size() > 1) wrap((ObjectNode) expression.at("/children/0"), "pg_year");
             }
+            case "date_bin" -> {
+                // Beside a timestamp, a date becomes a timestamp too.
+                if (!Trees.typeName(expression.at("/children/2/cast_type")).equalsIgnoreCase("timestamp"))
+                    zoneDate(expression.at("/children/1"));
+            }
+            case "date_trunc" -> zoneDate(expression.at("/children/1"));
             case "timezone" -> {
+                zoneDate(expression.at("/children/1"));
                 if (!isLegacy
                         && expression.path("children").size() == 2
                         && !expression.at("/children/0/cast_type/id").asText().equals("INTERVAL"))
@@ -290,8 +344,10 @@ public final class TreeDialect {
                 lookUp(
                         expression,
                         "(SELECT oid, definition FROM pg_views JOIN pg_class ON relname = viewname WHERE schemaname = 'public')");
-            case "to_regtype" ->
+            case "to_regtype" -> {
                 lookUp(expression, "(SELECT DISTINCT unnest([typname, format_type(oid, -1)]), oid FROM pg_type)");
+                expression.put(Trees.TYPE_NOTE, "regtype");
+            }
             case "generate_series" -> typeSeries(expression.path("children"));
             case "sum" -> typeSum(expression);
             // DuckDB's are bigints, whose sum is numeric and would be divided with a fraction.
@@ -299,10 +355,20 @@ public final class TreeDialect {
                 wrap(expression, "pg_int4");
             case "date_part" -> typeDatePart(expression);
             case "to_char" -> DateFormats.translate(duck, expression);
-            case "current_user", "session_user", "current_role", "pg_get_userbyid" -> constant(expression, user);
-            case "version" -> constant(expression, "PostgreSQL 15.0 (Akkord " + version + ")");
+            case "current_user", "session_user", "current_role", "pg_get_userbyid" ->
+                constant(expression, user, "name");
+            case "version" -> constant(expression, "PostgreSQL 15.0 (Akkord " + version + ")", "text");
             default -> {}
         }
+    }
+
+    /** Converts a date to {@code timestamptz}, which PostgreSQL prefers for an argument. DuckDB prefers {@code timestamp}. */
+    private void zoneDate(JsonNode value) {
+        if (!isLegacy
+                && value.isObject()
+                && !Trees.is(value, "CONSTANT")
+                && !Trees.columnName(value).equals("_timestamp")
+                && !Trees.is(value, "PARAMETER")) wrap((ObjectNode) value, "pg_zoned_date");
     }
 
     public static void call(ObjectNode expression, String function) {
@@ -460,12 +526,17 @@ public final class TreeDialect {
             else asText(value);
         }
         if (!cast.path("try_cast").asBoolean()
+                && !cast.path(Trees.TYPE_NOTE).asText().startsWith("reg")
                 && Set.of("SMALLINT", "INTEGER", "BIGINT")
                         .contains(cast.at("/cast_type/type_info/child_type/id")
                                 .asText(cast.at("/cast_type/id").asText()))
                 && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
             wrap(value, "pg_whole");
         if (!isLegacy) checkTimeText(cast, value);
+        if (!isLegacy
+                && Trees.typeName(cast.path("cast_type")).equalsIgnoreCase("time")
+                && !Trees.is(value, "CONSTANT")
+                && !Trees.is(value, "PARAMETER")) wrap(value, "pg_local_time");
         if (cast.at("/cast_type/type_info/scale").asInt() != ResultType.BARE_NUMERIC_SCALE
                 || Trees.is(value, "PARAMETER")) return;
         String literal = Trees.literal(value).orElse("");
@@ -531,7 +602,8 @@ public final class TreeDialect {
     /** {@code user} stays a column, because many topics have such a field. */
     private void translateColumn(ObjectNode column) {
         List<String> path = Trees.columnPath(column);
-        if (path.size() == 1 && USER_NAMES.contains(path.get(0)) && !path.get(0).equals("user")) constant(column, user);
+        if (path.size() == 1 && USER_NAMES.contains(path.get(0)) && !path.get(0).equals("user"))
+            constant(column, user, "name");
         else if (path.size() == 3
                 && Set.of("public", "latest", "information_schema").contains(path.get(0)))
             ((ArrayNode) column.path("column_names")).remove(0);
@@ -602,7 +674,10 @@ public final class TreeDialect {
         expression.withArrayProperty("children").add(duck.parseExpression(argument));
     }
 
-    private void constant(ObjectNode expression, String text) {
-        Trees.replace(expression, duck.parseExpression("CAST(" + Lexer.quoteString(text) + " AS VARCHAR)"));
+    private void constant(ObjectNode expression, String text, String type) {
+        Trees.replace(
+                expression,
+                duck.parseExpression("CAST(" + Lexer.quoteString(text) + " AS VARCHAR)")
+                        .put(Trees.TYPE_NOTE, type));
     }
 }

@@ -66,6 +66,7 @@ public final class Database {
         define("akkord_type_name", (type, hasJsonb) -> PostgresTypes.longName(type, Boolean.parseBoolean(hasJsonb)));
         define("akkord_json_build", JsonText::build);
         define("akkord_pattern", RegexFunctions::re2);
+        define("akkord_similar", (pattern, unused) -> RegexFunctions.similar(pattern));
         define("akkord_replace", RegexFunctions::replace);
         define("akkord_split", RegexFunctions::split);
         define("akkord_matches", RegexFunctions::matches);
@@ -86,12 +87,14 @@ public final class Database {
                 }));
         define("akkord_timestamp_text", (text, unused) -> TimeText.forCast(text));
         define("akkord_rounded_time", (text, unused) -> TimeText.rounded(text));
+        define("akkord_interval_quotient", IntervalDivision::divide);
         define("akkord_numeric_text", NumericText::text);
         define("akkord_numeric_json", NumericText::json);
-        define("akkord_quotient", NumericText::quotient);
+        define("akkord_numeric_sum", NumericText::sum);
         define("akkord_numeric_operation", NumericText::compute);
-        define("akkord_scale", (number, candidates) -> Integer.toString(NumericText.scale(number, candidates)));
-        define("akkord_written_scale", (text, unused) -> Integer.toString(NumericText.writtenScale(text)));
+        define("akkord_numeric_addend", (number, unused) -> NumericText.addend(number));
+        define("akkord_numeric_key", (number, unused) -> NumericText.sortKey(number));
+        define("akkord_written_number", NumericText::written);
         define("akkord_refuse", (message, unused) -> {
             throw new Unsupported(message);
         });

@@ -335,6 +335,14 @@ public final class DuckSession implements AutoCloseable {
         return (ObjectNode) parse("SELECT " + expression).path("select_list").path(0);
     }
 
+    /** Returns a call with {@linkplain Trees#copy copies} of the arguments. */
+    public ObjectNode call(String function, JsonNode... arguments) {
+        ObjectNode call = parseExpression(function + "()");
+        for (JsonNode argument : arguments)
+            call.withArrayProperty("children").add(((ObjectNode) Trees.copy(argument)).put("alias", ""));
+        return call;
+    }
+
     /** In parentheses, and without its alias. */
     public String printExpression(JsonNode expression) {
         ObjectNode query = parse("SELECT 1");

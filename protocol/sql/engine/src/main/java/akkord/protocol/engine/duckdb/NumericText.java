@@ -2,9 +2,11 @@ package akkord.protocol.engine.duckdb;
 
 import com.google.common.base.Splitter;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a {@code numeric} value with the scale that it has in PostgreSQL. The planner names the candidates for that scale, with commas between
@@ -22,6 +24,12 @@ public final class NumericText {
             "the trailing zeros that PostgreSQL would write for this numeric value are not known;"
                     + " give it a scale, as in round(value, 2) or value::numeric(20, 2), or write value::float8";
 
+    /** Sums add whole numbers, whose last so many digits stand after the point. */
+    private static final int SUM_SCALE = 100;
+
+    /** A cast of a double to {@code numeric} keeps these digits. */
+    private static final MathContext DOUBLE_DIGITS = new MathContext(15, RoundingMode.HALF_EVEN);
+
     private static final int QUOTIENT_DIGITS_MIN = 16;
     /** PostgreSQL stores numbers in groups of so many digits, and chooses a quotient's scale by them. */
     private static final int GROUP_DIGITS = 4;
@@ -29,7 +37,7 @@ public final class NumericText {
     private NumericText() {}
 
     /** Returns the only candidate that fits the number, or {@link #UNKNOWN}. */
-    static int scale(String number, String candidates) {
+    private static int scale(String number, String candidates) {
         if (!Decimals.isFinite(number)) return 0;
         BigDecimal value = Decimals.parse(number);
         int shortest = Math.max(0, value.stripTrailingZeros().scale());
@@ -50,16 +58,35 @@ public final class NumericText {
                 : Integer.parseInt(candidate);
     }
 
-    /** Returns the scale of a text that is cast to a bare {@code numeric}, or {@link #UNKNOWN} if that cast rounds or fails. */
-    static int writtenScale(String text) {
+    /** Returns the result of a cast to a bare {@code numeric}, or null for a text that is no number. @param type DuckDB's, of the operand */
+    static @Nullable String written(String text, String type) {
         try {
-            BigDecimal number = Decimals.parse(text.strip());
-            return number.stripTrailingZeros().scale() > ResultType.BARE_NUMERIC_SCALE
-                    ? UNKNOWN
-                    : Math.max(0, number.scale());
-        } catch (IllegalArgumentException noNumber) {
-            return UNKNOWN;
+            BigDecimal number =
+                    Decimals.parse(text.replace("_", "").replace("\"", "").strip());
+            return (type.equals("DOUBLE") ? number.round(DOUBLE_DIGITS).stripTrailingZeros() : number).toPlainString();
+        } catch (NumberFormatException noNumber) {
+            return null;
         }
+    }
+
+    /** Returns a text that sorts as the number does, and ends with a colon and the number. */
+    static String sortKey(String number) {
+        return Jsonb.SORT_KEY.of(number) + ":" + number;
+    }
+
+    static String addend(String text) {
+        BigDecimal number = Decimals.parse(text);
+        if (number.scale() > SUM_SCALE)
+            throw new Unsupported("a sum has more than " + SUM_SCALE + " digits after the point; round its addends");
+        return number.movePointRight(SUM_SCALE).toPlainString();
+    }
+
+    /** Writes a sum of results of {@link #addend}. */
+    static String sum(String total, String scale) {
+        return new BigDecimal(total)
+                .movePointLeft(SUM_SCALE)
+                .setScale(Integer.parseInt(scale), RoundingMode.HALF_UP)
+                .toPlainString();
     }
 
     static String text(String number, String candidates) {
@@ -75,27 +102,35 @@ public final class NumericText {
         return Decimals.isFinite(number) ? text : JsonText.quoted(text);
     }
 
-    /** Adds, subtracts or multiplies two results of {@link #text}. @param operation the operator and the right operand */
+    /** Computes with two results of {@link #text}. @param operation the operator, a space and the right operand */
     static String compute(String leftText, String operation) {
+        String[] parts = operation.split(" ", 2);
         BigDecimal left = Decimals.parse(leftText);
-        BigDecimal right = Decimals.parse(operation.substring(1));
+        BigDecimal right = Decimals.parse(parts[1]);
         BigDecimal result =
-                switch (operation.charAt(0)) {
-                    case '+' -> left.add(right);
-                    case '-' -> left.subtract(right);
-                    default -> left.multiply(right);
+                switch (parts[0]) {
+                    case "+" -> left.add(right);
+                    case "-" -> left.subtract(right);
+                    case "*" -> left.multiply(right);
+                    case "abs" -> right.abs();
+                    case "%", "mod" ->
+                        left.remainder(nonZero(right))
+                                .setScale(Math.max(left.scale(), right.scale()), RoundingMode.UNNECESSARY);
+                    default -> quotient(left, nonZero(right));
                 };
         return result.toPlainString();
     }
 
-    /** Divides two results of {@link #text} to as many digits as PostgreSQL does. */
-    static String quotient(String dividendText, String divisorText) {
-        BigDecimal dividend = Decimals.parse(dividendText);
-        BigDecimal divisor = Decimals.parse(divisorText);
+    private static BigDecimal nonZero(BigDecimal divisor) {
         if (divisor.signum() == 0) throw new IllegalArgumentException("division by zero");
+        return divisor;
+    }
+
+    /** Divides to as many digits as PostgreSQL does. */
+    private static BigDecimal quotient(BigDecimal dividend, BigDecimal divisor) {
         int weight = weight(dividend) - weight(divisor) - (firstGroup(dividend) <= firstGroup(divisor) ? 1 : 0);
         int scale = Math.max(QUOTIENT_DIGITS_MIN - GROUP_DIGITS * weight, Math.max(dividend.scale(), divisor.scale()));
-        return dividend.divide(divisor, scale, RoundingMode.HALF_UP).toPlainString();
+        return dividend.divide(divisor, scale, RoundingMode.HALF_UP);
     }
 
     private static int weight(BigDecimal number) {

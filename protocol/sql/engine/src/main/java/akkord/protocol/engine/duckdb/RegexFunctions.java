@@ -24,6 +24,10 @@ final class RegexFunctions {
         }
     }
 
+    static String similar(String pattern) {
+        return re2(Regex.ofSimilar(pattern), "");
+    }
+
     static @Nullable String replace(String text, String arguments) {
         JsonNode call = Trees.read(arguments);
         Regex regex = compile(call);

@@ -248,6 +248,21 @@ public final class Trees {
         return node.path("value").path("value").isTextual();
     }
 
+    /** Gives the statement a notice, if the expression stays in it. */
+    public static void addNotice(ObjectNode expression, String message) {
+        expression.put(NOTE + "notice", message);
+    }
+
+    public static List<String> notices(JsonNode query) {
+        return query.findValuesAsText(NOTE + "notice").stream().distinct().toList();
+    }
+
+    /** As {@link #replace}, without a copy, since the planner knows tables by their identity. */
+    public static void move(ObjectNode replacement, ObjectNode expression) {
+        replacement.put("alias", expression.path("alias").asText());
+        expression.removeAll().setAll(replacement);
+    }
+
     /** Turns an expression into another, and keeps its alias. */
     public static void replace(ObjectNode expression, ObjectNode replacement) {
         String alias = expression.path("alias").asText();

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.plan;
 
+import akkord.protocol.engine.catalog.Catalog;
 import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
@@ -9,11 +10,9 @@ import akkord.protocol.engine.plan.JsonbValues.Value;
 import akkord.protocol.engine.topic.FieldType;
 import akkord.protocol.engine.topic.RecordColumn;
 import akkord.protocol.engine.topic.TopicTable;
-import akkord.protocol.sql.SqlFailure;
-import akkord.protocol.sql.SqlState;
+import akkord.protocol.sql.DeclaredColumn;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Multiset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -86,6 +86,7 @@ final class ColumnNames {
      * @param column the name by which DuckDB knows it
      * @param element describes the elements of an array of JSON numbers
      * @param scales see {@link NumericScales}
+     * @param type see {@link ExpressionTypes}
      */
     record Column(
             String table,
@@ -95,9 +96,23 @@ final class ColumnNames {
             Representation representation,
             Optional<Column> element,
             Value jsonb,
-            Set<String> scales) {
+            Set<String> scales,
+            String type) {
+        Column {
+            if (representation == Representation.EXACT && scales.isEmpty()) scales = Set.of("0");
+        }
+
         Column(String table, String name, String column, boolean isJsonNumber, Representation representation) {
-            this(table, name, column, isJsonNumber, representation, Optional.empty(), Value.OTHER, Set.of());
+            this(
+                    table,
+                    name,
+                    column,
+                    isJsonNumber,
+                    representation,
+                    Optional.empty(),
+                    Value.OTHER,
+                    Set.of(),
+                    ExpressionTypes.NONE);
         }
 
         /** Describes a column that has the values of both. */
@@ -110,7 +125,8 @@ final class ColumnNames {
                     representation.and(other.representation),
                     Stream.concat(element.stream(), other.element.stream()).reduce(Column::and),
                     jsonb.and(other.jsonb),
-                    NumericScales.union(scalesBeside(other), other.scalesBeside(this)));
+                    NumericScales.union(scalesBeside(other), other.scalesBeside(this)),
+                    ExpressionTypes.common(type, other.type));
         }
 
         private Set<String> scalesBeside(Column other) {
@@ -120,15 +136,19 @@ final class ColumnNames {
         }
 
         Column named(String newTable, String newName, String newColumn) {
-            return new Column(newTable, newName, newColumn, isJsonNumber, representation, element, jsonb, scales);
+            return new Column(newTable, newName, newColumn, isJsonNumber, representation, element, jsonb, scales, type);
         }
 
         Column with(Value newJsonb) {
-            return new Column(table, name, column, isJsonNumber, representation, element, newJsonb, scales);
+            return new Column(table, name, column, isJsonNumber, representation, element, newJsonb, scales, type);
         }
 
         Column withScales(Set<String> newScales) {
-            return new Column(table, name, column, isJsonNumber, representation, element, jsonb, newScales);
+            return new Column(table, name, column, isJsonNumber, representation, element, jsonb, newScales, type);
+        }
+
+        Column withType(String newType) {
+            return new Column(table, name, column, isJsonNumber, representation, element, jsonb, scales, newType);
         }
 
         static Column unknown(String table, String name) {
@@ -155,15 +175,18 @@ final class ColumnNames {
     private final QuotedLiterals quoted;
     private final PaddedTexts padded;
     private final NumericScales scales;
+    private final HiddenColumns hidden;
     private final NumbersAsText numbersAsText;
     private final NestedArrays arrays;
     private final JoinStars stars;
     private final WholeRows rows;
     private final TableColumns tableColumns;
     private final Rules rules;
-    private final OuterColumns outerColumns;
+    private final OuterColumns outerColumns = new OuterColumns();
     private final SetLiterals setLiterals;
     private final TypeNames types;
+    private final ExpressionTypes inferred = new ExpressionTypes();
+    private final Conversions conversions;
 
     /** The right sides of USING, which a star leaves out. */
     private final Set<Column> merged = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
@@ -176,7 +199,6 @@ final class ColumnNames {
      * @param isLegacy true keeps the dialect of 0.3.0, which leaves other arithmetic to the column's type
      * @param hasWideJsonEach whether {@code json_each} has DuckDB's columns besides PostgreSQL's two
      * @param exactNames these find only a field of the same case
-     * @param lateralAliases from {@link OuterColumns#lateralAliases}
      * @param catalogColumns for each table of the catalogue, by the identity of its node
      */
     record Rules(
@@ -185,26 +207,28 @@ final class ColumnNames {
             boolean hasWideJsonEach,
             boolean isLive,
             Set<String> exactNames,
-            Multiset<String> lateralAliases,
+
             Map<JsonNode, List<DuckSession.Column>> catalogColumns,
             OperandTypes types) {}
 
     private ColumnNames(DuckSession duck, JsonNode query, Map<JsonNode, TopicTable> topics, Rules rules) {
-        arithmetic = new JsonArithmetic(duck, rules.types(), origins);
+        arithmetic = new JsonArithmetic(duck, rules.types(), origins, inferred);
         scales = new NumericScales(duck, arithmetic, origins, rules.types());
-        numbersAsText = new NumbersAsText(duck, arithmetic, scales, origins, rules.types(), jsonNumbers::contains);
+        hidden = new HiddenColumns(duck, query, rules.isLive());
+        numbersAsText =
+                new NumbersAsText(duck, arithmetic, scales, origins, rules.types(), hidden, jsonNumbers::contains);
         quoted = new QuotedLiterals(duck, arithmetic, rules.types());
-        padded = new PaddedTexts(duck, origins, arithmetic);
+        padded = new PaddedTexts(duck, origins, inferred);
+        conversions = new Conversions(duck, inferred, arithmetic);
         arrays = new NestedArrays(duck, origins);
         stars = new JoinStars(duck);
         rows = new WholeRows(duck);
         tableColumns = new TableColumns(duck);
         jsonb = new JsonbValues(duck);
-        clauses = new JsonbClauses(duck, jsonb, rules.isLive());
+        clauses = new JsonbClauses(duck, query, jsonb, rules.isLive());
         this.rules = rules;
-        outerColumns = new OuterColumns(query, rules.lateralAliases());
         setLiterals = new SetLiterals(duck);
-        types = new TypeNames(duck, origins, arithmetic, integerSums);
+        types = new TypeNames(duck, origins);
         this.duck = duck;
         this.topics = topics;
     }
@@ -218,8 +242,11 @@ final class ColumnNames {
         ColumnNames names = new ColumnNames(duck, query, topics, rules);
         rules.types().begin(query);
         List<Column> result = names.query(query, List.of(), Map.of());
+        if (rules.isLive())
+            for (Column column : result) column.jsonb().sources().forEach(names.conversions::showName);
         names.padded.finish(query, result, rules.isLive());
         names.arrays.checkSubscripts();
+        names.hidden.finish();
         if (!rules.isLegacy()) QuotedLiterals.checkCounts(query);
         return new Findings(
                 names.hasDivision,
@@ -231,7 +258,7 @@ final class ColumnNames {
                 names.setLiterals,
                 described -> names.typeResult(described, result),
                 names.tableColumns,
-                plan -> names.padded.padResult(plan, result));
+                plan -> TypeNames.showResult(plan, result, names.padded));
     }
 
     /** Whether the query divides a JSON number, {@link JsonArithmetic#mayBeBinary}, {@link JsonArithmetic#hasUntypedQuotient},
@@ -262,12 +289,14 @@ final class ColumnNames {
                 arithmetic.of(expression),
                 Optional.ofNullable(elements.get(expression)),
                 jsonb.valueOf(expression),
-                scales.of(expression));
+                scales.of(expression),
+                inferred.of(expression));
     }
 
     private void assign(JsonNode expression, Column value) {
         arithmetic.set(expression, value.representation());
         scales.set(expression, value.scales());
+        inferred.set(expression, ExpressionTypes.resolved(value.type()));
         if (value.isJsonNumber()) jsonNumbers.add(expression);
         value.element().ifPresent(element -> elements.put(expression, element));
     }
@@ -296,7 +325,8 @@ final class ColumnNames {
             for (int i = 0; i < row.size(); i++) {
                 Column value = valueOf(row.get(i), "col" + i);
                 // A quoted number alone in a column is a text.
-                if (row.get(i).at("/value/value").isTextual()) value = value.withUnknownType();
+                if (row.get(i).at("/value/value").isTextual())
+                    value = value.withUnknownType().withType(value.type());
                 if (i == columns.size()) columns.add(value);
                 else columns.set(i, columns.get(i).and(value.with(Value.OTHER)));
             }
@@ -313,21 +343,26 @@ final class ColumnNames {
     private Column withTypedLiterals(Column column) {
         List<JsonNode> values = column.jsonb().sources();
         if (rules.isLegacy()) return column;
+        conversions.unify(values);
+        if (TreeDialect.ROUNDED_TIMES.matcher(column.type()).matches()) values.forEach(TreeDialect::roundTime);
         padded.trimLiterals(values);
         if (!quoted.unify(values)) return column;
         Representation common = values.stream().map(arithmetic::of).reduce(Representation.UNTYPED, Representation::and);
         return new Column(column.table(), column.name(), column.column(), column.isJsonNumber(), common)
                 .withScales(column.scales())
+                .withType(column.type())
                 .with(column.jsonb());
     }
 
     /** Returns the result's columns. @param outer the columns of the enclosing queries, nearest first */
     private List<Column> query(JsonNode query, List<List<Column>> outer, Map<String, List<Column>> outerCtes) {
         Map<String, List<Column>> ctes = new HashMap<>(outerCtes);
-        for (JsonNode cte : query.path("cte_map").path("map"))
-            ctes.put(
-                    cte.path("key").asText().toLowerCase(Locale.ROOT),
-                    renamed(query(cte.at("/value/query/node"), outer, ctes), "", cte.at("/value/aliases")));
+        for (JsonNode cte : query.path("cte_map").path("map")) {
+            List<Column> columns =
+                    renamed(query(cte.at("/value/query/node"), outer, ctes), "", cte.at("/value/aliases"));
+            hidden.addShared(cte.at("/value/query/node"), columns);
+            ctes.put(cte.path("key").asText().toLowerCase(Locale.ROOT), columns);
+        }
         if (!query.has("select_list")) return union(query, outer, ctes);
         if (!rules.isLegacy()) OuterColumns.nameSubqueries(query.path("from_table"), Integer.toString(outer.size()));
         List<Column> from = from(query.path("from_table"), outer, ctes);
@@ -335,8 +370,13 @@ final class ColumnNames {
         List<Column> result = new ArrayList<>();
         outerColumns.addResult(query, result);
         origins.addGroups(query);
+        hidden.addSelect(query, from, result);
         List<List<Column>> scopes = within(from, within(result, outer));
         for (JsonNode item : query.path("select_list")) {
+            outerColumns.enterItem(item, result);
+            stars.replaceCommon(item, scopes)
+                    .filter(name -> item.path("alias").asText().isEmpty())
+                    .ifPresent(name -> ((ObjectNode) item).put("alias", name));
             if (!rules.isLegacy()) outerColumns.qualify(item, scopes);
             Optional<Column> source = find(item, scopes);
             // A row would lose its name when it is rewritten.
@@ -401,6 +441,7 @@ final class ColumnNames {
                         renamed(
                                 result.stream()
                                         .map(column -> Column.unknown("", column.column())
+                                                .withType(column.type())
                                                 .with(column.jsonb()))
                                         .toList(),
                                 "",
@@ -410,6 +451,7 @@ final class ColumnNames {
         if (!rules.isLegacy() && !query.path("setop_type").asText().equals("UNION_BY_NAME"))
             setLiterals.add(Trees.branches(query), branches);
         clauses.setOperation((ObjectNode) query, result);
+        hidden.add(query, result, branches);
         return result;
     }
 
@@ -436,13 +478,16 @@ final class ColumnNames {
             for (RecordColumn column : RecordColumn.values())
                 if (column != RecordColumn.TOMBSTONE)
                     columns.add(new Column(
-                            "",
-                            column.columnName(),
-                            column.columnName(),
-                            false,
-                            column == RecordColumn.PARTITION || column == RecordColumn.OFFSET
-                                    ? Representation.EXACT
-                                    : column == RecordColumn.TIMESTAMP ? Representation.OTHER : Representation.TEXT));
+                                    "",
+                                    column.columnName(),
+                                    column.columnName(),
+                                    false,
+                                    column == RecordColumn.PARTITION || column == RecordColumn.OFFSET
+                                            ? Representation.EXACT
+                                            : column == RecordColumn.TIMESTAMP
+                                                    ? Representation.OTHER
+                                                    : Representation.TEXT)
+                            .withType(ExpressionTypes.ofColumn(column.sqlType())));
             int at = 0;
             for (TopicTable.Field field : topic.fields())
                 columns.add(
@@ -454,6 +499,13 @@ final class ColumnNames {
                                         field.isJsonNumber(),
                                         Representation.of(field))
                                 .withScales(NumericScales.of(field))
+                                .withType(
+                                        field.declared()
+                                                        .filter(DeclaredColumn::isVarchar)
+                                                        .isPresent()
+                                                ? "varchar"
+                                                : ExpressionTypes.ofColumn(
+                                                        field.type().sql()))
                                 .with(new Value(
                                         field.type().kind() == FieldType.Kind.JSONB ? Kind.JSONB : Kind.OTHER,
                                         List.of())));
@@ -474,11 +526,17 @@ final class ColumnNames {
             columns = JSON_EACH_COLUMNS.stream()
                     .map(column -> Column.unknown("", column))
                     .toList();
-        else if (table.has("function"))
-            columns = List.of(Column.unknown("", Trees.functionName(table.path("function"))));
-        else if (rules.catalogColumns().containsKey(table))
+        else if (table.has("function")) {
+            expression(table.at("/function/children"), outer, ctes);
+            inferred.follow(table.path("function"));
+            return named(
+                    table,
+                    alias.isEmpty() ? name : alias,
+                    List.of(Column.unknown("", name)
+                            .withType(ExpressionTypes.element(inferred.of(table.path("function"))))));
+        } else if (rules.catalogColumns().containsKey(table))
             for (DuckSession.Column column : rules.catalogColumns().get(table))
-                columns.add(Column.unknown("", column.name()));
+                columns.add(Column.unknown("", column.name()).withType(Catalog.typeOf(column)));
         else columns = ctes.getOrDefault(name.toLowerCase(Locale.ROOT), List.of());
         columns = named(table, alias.isEmpty() ? name : alias, columns);
         int argument = 0;
@@ -514,20 +572,22 @@ final class ColumnNames {
     /** Returns the columns of a table in FROM under their aliases. */
     private List<Column> named(JsonNode table, String name, List<Column> own) {
         if (table.path("with_ordinality").asText().equals("WITH_ORDINALITY"))
-            own = Stream.concat(own.stream(), Stream.of(Column.unknown("", "ordinality")))
+            own = Stream.concat(
+                            own.stream(),
+                            Stream.of(Column.unknown("", "ordinality").withType("int8")))
                     .toList();
-        List<Column> columns = renamed(own, name, table.path("column_name_alias"));
+        List<Column> columns = withSuffixes(renamed(own, name, table.path("column_name_alias")));
         stars.add(table, name, columns);
         // A live query replaces its topics several times.
         if (topics.containsKey(table) ? !rules.isLive() : table.has("function"))
             columns.replaceAll(column -> {
                 JsonNode source = tableColumns.add(table, column.column());
-                types.addColumn(source, topics.containsKey(table) ? List.of() : List.of(table.path("function")));
                 assign(source, column);
                 integerSums.addColumn(table, topics.get(table), source);
                 jsonb.set(source, column.jsonb().kind());
                 return column.with(jsonb.valueOf(source));
             });
+        hidden.addTable(table, own, columns);
         return columns;
     }
 
@@ -536,6 +596,7 @@ final class ColumnNames {
         List<String> names = new ArrayList<>();
         Trees.texts(join.path("using_columns"), names);
         boolean isNatural = join.path("ref_type").asText().equals("NATURAL");
+        boolean needsCondition = false;
         for (Column column : right) {
             if (!isNatural && names.stream().noneMatch(column.column()::equalsIgnoreCase)) continue;
             for (Column other : left)
@@ -543,24 +604,16 @@ final class ColumnNames {
                     // PostgreSQL gives both the same name, and DuckDB does not.
                     if (column.column().isEmpty() && !rules.isLegacy()) throw JoinStars.unnamedColumns();
                     merged.add(column);
-                    if (!rules.isLegacy() && (needsConversion(column, other) || needsConversion(other, column)))
-                        throw new SqlFailure(
-                                        SqlState.FEATURE_NOT_SUPPORTED,
-                                        "USING and NATURAL cannot compare the two types of \"" + column.name() + "\"")
-                                .withHint("Write the condition with ON.");
-                    clauses.match(other.jsonb().and(column.jsonb()));
+                    hidden.addMerged(join, other, column);
+                    needsCondition |= !rules.isLegacy() && stars.needsCondition(other, column);
                 }
         }
-    }
-
-    /** Whether {@link Reals} or {@link PaddedTexts} would rewrite a comparison of the columns. */
-    private boolean needsConversion(Column a, Column b) {
-        return (a.representation() == Representation.REAL && !b.representation().isLeftToDuckDb())
-                || (a.representation() == Representation.VARCHAR
-                        && padded.isChar(b.jsonb().sources()));
+        if (needsCondition) stars.addCondition((ObjectNode) join, left, right);
     }
 
     private void expression(JsonNode node, List<List<Column>> scopes, Map<String, List<Column>> ctes) {
+        stars.replaceCommon(node, scopes);
+        if (!rules.isLegacy()) rows.rewriteField(node, scopes);
         if (Trees.isQuery(node)) {
             List<Column> columns = query(node, scopes, ctes);
             subqueries.put(node, columns);
@@ -574,6 +627,9 @@ final class ColumnNames {
         // ARRAY(SELECT ...) takes its column in this way.
         if ((Trees.is(node, "POSITIONAL_REFERENCE") || node.path("columns").asBoolean()) && !scopes.isEmpty())
             for (Column each : scopes.get(0)) {
+                if (hasOneResult(scopes.get(0)))
+                    inferred.set(
+                            node, ExpressionTypes.resolved(scopes.get(0).get(0).type()));
                 if (each.isJsonNumber()) arithmetic.loseTrack();
                 padded.leaveUnpadded(each.jsonb().sources());
                 if (each.representation().isNumeric())
@@ -599,11 +655,11 @@ final class ColumnNames {
                 || operands(node).stream().anyMatch(jsonNumbers::contains)) jsonNumbers.add(node);
         column.ifPresent(found -> assign(node, found));
         column.ifPresent(found -> origins.add(node, found));
+        column.ifPresent(found -> scales.set(node, hidden.addReference(node, found)));
         // In a live query, a reference to a topic's column is its own origin.
         if (rules.isLive()
                 && column.isPresent()
                 && column.get().jsonb().sources().isEmpty()) {
-            types.addColumn(node, List.of());
             for (TopicTable topic : topics.values())
                 integerSums.addField(topic, column.get().column(), node);
         }
@@ -611,6 +667,11 @@ final class ColumnNames {
             subqueries.getOrDefault(node.at("/subquery/node"), List.of()).forEach(found -> origins.add(node, found));
         if (!rules.isLegacy()) {
             if (column.isEmpty()) followWholeRow(expression, scopes);
+            // The quotient of JSON numbers keeps its fraction.
+            if (jsonNumbers.contains(node) && Trees.functionName(node).startsWith("/"))
+                inferred.set(node, ExpressionTypes.NONE);
+            inferred.follow(node);
+            conversions.rewrite(expression);
             if (Trees.functionName(node).equals("pg_typeof")
                     && node.path("children").size() == 1)
                 types.rewrite(expression, valueOf(node.at("/children/0"), ""));
@@ -619,7 +680,7 @@ final class ColumnNames {
             if (Trees.operands(node).stream().allMatch(operand -> jsonb.of(operand) == Kind.OTHER))
                 quoted.rewrite(node);
             padded.rewrite(node);
-            new Reals(duck, arithmetic).rewrite(node);
+            new Reals(duck, arithmetic, inferred).rewrite(node);
             numbersAsText.rewrite(node);
             integerSums.rewrite(expression);
             arrays.rewrite(node);
@@ -637,21 +698,45 @@ final class ColumnNames {
             expression.put("function_name", "pg_json_number_text");
     }
 
+    /** Whether a subquery has one column, apart from the sort keys that DuckDB's parser adds for {@code ARRAY(SELECT ...)}. */
+    static boolean hasOneResult(List<Column> columns) {
+        return columns.stream()
+                        .filter(column -> !column.name().startsWith("__array_internal"))
+                        .count()
+                == 1;
+    }
+
     /** Handles the name of a table as a value, which is a row of its columns. */
     private void followWholeRow(ObjectNode node, List<List<Column>> scopes) {
         List<Column> fields = WholeRows.fields(node, scopes);
-        if (!fields.isEmpty()) types.addColumn(node, List.of());
-        if (!fields.isEmpty()) rows.rewriteRow(node, fields);
-        if (!fields.isEmpty())
-            scales.set(
+
+        if (fields.isEmpty()) return;
+        hidden.cover(node, fields);
+        if (fields.stream().anyMatch(field -> !field.name().equals(field.column())))
+            Trees.addNotice(
                     node,
-                    NumericScales.ofRow(fields.stream()
-                            .filter(field -> field.representation().mayHaveScale())
-                            .map(Column::scales)));
+                    "in a row and its JSON, a field whose name is taken has a suffix, as in id_1; name the columns with AS");
+        scales.addRow(node, () -> fields.stream().map(this::referenceTo).toList());
+        inferred.set(node, "record");
+        fields.forEach(field -> conversions.showName(node, field));
+        rows.rewriteRow(node, fields);
+        scales.set(
+                node,
+                NumericScales.ofRow(fields.stream()
+                        .filter(field -> field.representation().mayHaveScale())
+                        .map(Column::scales)));
         for (Column field : fields) {
             padded.leaveUnpadded(field.jsonb().sources());
             if (field.jsonb().kind() != Kind.OTHER) jsonb.set(node, Kind.NESTED);
         }
+    }
+
+    private JsonNode referenceTo(Column column) {
+        JsonNode reference = hidden.referenceTo(column);
+        assign(reference, column);
+        origins.add(reference, column);
+        hidden.addReference(reference, column);
+        return reference;
     }
 
     /** Refuses a quoted name that has found a field of another case. */
@@ -728,6 +813,18 @@ final class ColumnNames {
         while (renamed.size() < aliases.size())
             renamed.add(Column.unknown(table, aliases.path(renamed.size()).asText()));
         return renamed;
+    }
+
+    /** Gives a column whose name is taken the suffix that DuckDB gives it. */
+    private List<Column> withSuffixes(List<Column> columns) {
+        Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        if (!rules.isLegacy())
+            columns.replaceAll(column -> {
+                String free = column.column();
+                for (int n = 1; !free.isEmpty() && !taken.add(free); n++) free = column.column() + "_" + n;
+                return column.named(column.table(), column.name(), free);
+            });
+        return columns;
     }
 
     private static List<List<Column>> within(List<Column> nearest, List<List<Column>> outer) {

@@ -112,6 +112,7 @@ final class Conditions {
                 expression,
                 part -> NOT_CONSTANT.contains(part.path("class").asText())
                         || VOLATILE.contains(Trees.functionName(part))
+                        || Conversions.mayChangeText(part)
                         || Trees.is(part, "COLUMN_REF"));
     }
 }

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.plan;
 
+import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.plan.ColumnNames.Column;
@@ -13,15 +14,27 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 
-/** Expands a star over joins with USING or NATURAL. PostgreSQL puts the common columns of a join first, and DuckDB leaves them in their places. */
+/** Expands a star over joins with USING or NATURAL. PostgreSQL puts the common columns of a join first, and DuckDB leaves them in their places.
+ * Also gives such a join an ON, if its columns must be converted. */
 final class JoinStars {
 
     /** A common column, or the star of one table. @param names its columns, as far as they are known */
-    private record Item(ObjectNode expression, List<String> names) {}
+    private record Item(ObjectNode expression, List<String> names) {
+        Item copy() {
+            return new Item(expression.deepCopy(), new ArrayList<>(names));
+        }
+    }
 
     private final DuckSession duck;
     private final Map<JsonNode, Item> tables = new IdentityHashMap<>();
+    /** The columns of the joins that have got an ON. */
+    private final Map<JsonNode, List<Item>> converted = new IdentityHashMap<>();
+
+    /** What the bare name of a common column of such a join stands for. */
+    private final Map<Column, ObjectNode> commonColumns = new IdentityHashMap<>();
+
     private boolean isComplete;
     private boolean hasFailed;
 
@@ -64,15 +77,81 @@ final class JoinStars {
                     .withHint("Name the columns, or write a.*, b.*.");
     }
 
+    /** Whether {@link Reals}, {@link PaddedTexts} or {@link JsonbValues} must see the comparison of two common columns. */
+    boolean needsCondition(Column left, Column right) {
+        List<String> types = List.of(left.type(), right.type());
+        return commonColumns.containsKey(left)
+                || commonColumns.containsKey(right)
+                || left.jsonb().and(right.jsonb()).kind() != JsonbValues.Kind.OTHER
+                || types.contains("bpchar")
+                || (types.contains("float4") && !types.stream().allMatch(type -> type.startsWith("float")));
+    }
+
+    /** Replaces USING or NATURAL by ON. */
+    void addCondition(ObjectNode join, List<Column> leftColumns, List<Column> rightColumns) {
+        isComplete = true;
+        List<Item> left = items(join.path("left"));
+        List<Item> right = items(join.path("right"));
+        String kind = join.path("join_type").asText();
+        StringJoiner condition = new StringJoiner(" AND ");
+        List<Item> items = new ArrayList<>();
+        for (String name : commonNames(join, left, right)) {
+            ObjectNode a = take(left, name);
+            ObjectNode b = take(right, name);
+            if (!isComplete) throw DuckSession.Failed.missingColumn(name);
+            condition.add(duck.printExpression(a) + " = " + duck.printExpression(b));
+            Column first = named(leftColumns, name);
+            String rightType = named(rightColumns, name).type();
+            String type = ExpressionTypes.common(first.type(), rightType);
+            if (!type.equals(first.type())) convert(a, type);
+            if (!type.equals(rightType)) convert(b, type);
+            Item common = merge(kind, a, b);
+            items.add(common);
+            commonColumns.put(first, common.expression());
+        }
+        items.addAll(left);
+        if (!kind.matches("SEMI|ANTI")) items.addAll(right);
+        converted.put(join, items);
+        if (isNatural(join)) join.put("ref_type", "REGULAR");
+        join.putArray("using_columns");
+        join.set("condition", duck.parseExpression(condition.toString()));
+    }
+
+    private static Column named(List<Column> columns, String name) {
+        return columns.stream()
+                .filter(column -> column.column().equalsIgnoreCase(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void convert(ObjectNode value, String type) {
+        if (type.equals("bpchar")) TreeDialect.wrap(duck, value, TreeDialect.UNPADDED, "0");
+        else if (type.matches("float4|varchar|text"))
+            Trees.replace(
+                    value,
+                    duck.parseExpression("CAST(1 AS " + type + ")")
+                            .put(Trees.TYPE_NOTE, type)
+                            .set("child", value.deepCopy().put("alias", "")));
+    }
+
+    /** Replaces the bare name of a common column, which DuckDB finds ambiguous after {@link #addCondition}. Returns that name. */
+    Optional<String> replaceCommon(JsonNode reference, List<List<Column>> scopes) {
+        if (commonColumns.isEmpty() || Trees.columnPath(reference).size() != 1) return Optional.empty();
+        Optional<ObjectNode> common = ColumnNames.find(reference, scopes).map(commonColumns::get);
+        common.ifPresent(value -> Trees.replace((ObjectNode) reference, value));
+        return common.map(value -> value.path("alias").asText());
+    }
+
     static SqlFailure unnamedColumns() {
         return new SqlFailure(
                         SqlState.FEATURE_NOT_SUPPORTED, "both sides of a NATURAL JOIN have a column without a name")
                 .withHint("Name them with AS.");
     }
 
-    private static boolean joinsByName(JsonNode table) {
+    private boolean joinsByName(JsonNode table) {
         return Trees.type(table).equals("JOIN")
                 && (isNatural(table)
+                        || converted.containsKey(table)
                         || !table.path("using_columns").isEmpty()
                         || joinsByName(table.path("left"))
                         || joinsByName(table.path("right")));
@@ -83,12 +162,13 @@ final class JoinStars {
     }
 
     private List<Item> items(JsonNode table) {
+        List<Item> known = converted.get(table);
+        if (known != null) return new ArrayList<>(known.stream().map(Item::copy).toList());
         Item star = tables.get(table);
         if (star != null) {
             isComplete &= !star.expression().path("relation_name").asText().isEmpty()
                     && !star.names().isEmpty();
-            List<Item> whole =
-                    new ArrayList<>(List.of(new Item(star.expression().deepCopy(), new ArrayList<>(star.names()))));
+            List<Item> whole = new ArrayList<>(List.of(star.copy()));
             if (!table.path("with_ordinality").asText().equals("WITH_ORDINALITY")) return whole;
             // DuckDB takes no star after the name of such a table.
             List<Item> columns = new ArrayList<>();
@@ -99,6 +179,14 @@ final class JoinStars {
         List<Item> left = items(table.path("left"));
         if (kind.matches("SEMI|ANTI")) return left;
         List<Item> right = items(table.path("right"));
+        List<Item> items = new ArrayList<>();
+        for (String name : commonNames(table, left, right)) items.add(merge(kind, take(left, name), take(right, name)));
+        items.addAll(left);
+        items.addAll(right);
+        return items;
+    }
+
+    private static List<String> commonNames(JsonNode table, List<Item> left, List<Item> right) {
         List<String> common = new ArrayList<>();
         Trees.texts(table.path("using_columns"), common);
         if (isNatural(table))
@@ -106,11 +194,7 @@ final class JoinStars {
                     .flatMap(item -> item.names().stream())
                     .filter(name -> !name.isEmpty() && owner(right, name).isPresent())
                     .forEach(common::add);
-        List<Item> items = new ArrayList<>();
-        for (String name : common) items.add(merge(kind, take(left, name), take(right, name)));
-        items.addAll(left);
-        items.addAll(right);
-        return items;
+        return common;
     }
 
     private Item merge(String joinKind, ObjectNode left, ObjectNode right) {

@@ -121,6 +121,8 @@ public final class JsonArithmetic {
     private final DuckSession duck;
     private final OperandTypes types;
     private final TimeArithmetic times;
+    private final WideProducts products;
+    private final Intervals intervals;
     private final Map<JsonNode, JsonNode> boundTypes = new IdentityHashMap<>();
     private final Map<JsonNode, Representation> known = new IdentityHashMap<>();
     private boolean isBinary;
@@ -130,8 +132,10 @@ public final class JsonArithmetic {
     private boolean hasLostTrack;
     private boolean computesWithUnknown;
 
-    JsonArithmetic(DuckSession duck, OperandTypes types, Origins origins) {
+    JsonArithmetic(DuckSession duck, OperandTypes types, Origins origins, ExpressionTypes inferred) {
         times = new TimeArithmetic(duck, origins);
+        products = new WideProducts(origins);
+        intervals = new Intervals(duck, inferred, types, value -> of(value) == Representation.OTHER);
         this.types = types;
         this.duck = duck;
     }
@@ -213,18 +217,9 @@ public final class JsonArithmetic {
         return Trees.functionName(value).equals("pg_count_rounded") ? value.at("/children/0") : value;
     }
 
-    /** Returns the operator of a rewritten addition, subtraction or multiplication, and otherwise an empty text. */
-    static String exactOperator(JsonNode value) {
-        return switch (Trees.functionName(value)) {
-            case OPERATION ->
-                Trees.literal(value.at("/children/2"))
-                        .filter(operator -> operator.matches("[-+*]"))
-                        .orElse("");
-            case "pg_fraction_sum" -> "+";
-            case "pg_fraction_difference" -> "-";
-            case "pg_fraction_product" -> "*";
-            default -> "";
-        };
+    /** Whether the expression computes with decimals, and gives the nearest double. */
+    static boolean isDecimalOperation(JsonNode value) {
+        return Trees.functionName(value).equals(OPERATION);
     }
 
     /** Whether the expression is a rewritten division or average of {@code numeric} values. */
@@ -237,6 +232,13 @@ public final class JsonArithmetic {
     /** Its operands must have been rewritten before. */
     void rewrite(ObjectNode expression) {
         known.putIfAbsent(expression, infer(expression));
+        if (intervals.rewrite(expression)) {
+            set(expression, Representation.OTHER);
+            return;
+        }
+        if (products.add(
+                expression, value -> of(value) == Representation.NUMERIC || of(value) == Representation.JSON_DECIMAL))
+            holdAsDouble(expression);
         String function = Trees.functionName(expression);
         isBinary |= BINARY_AGGREGATES.matcher(function).matches()
                 && of(expression.at("/children/0")) == Representation.JSON_DOUBLE;
@@ -260,9 +262,12 @@ public final class JsonArithmetic {
             set(expression, Representation.QUOTIENT);
             if (function.equals("avg")) set(expression.at("/children/1"), Representation.EXACT);
         } else if (Trees.is(expression, "CAST")) rewriteCast(expression);
-        else if (function.equals("sum") && of(expression) == Representation.REAL)
+        else if (function.equals("sum") && of(expression) == Representation.REAL) {
             TreeDialect.wrap(duck, expression, "pg_float4");
-        else if (Set.of("sum", "avg", "mean").contains(function)) rewriteAggregate(expression, function);
+            Trees.addNotice(
+                    expression,
+                    "a sum of real values is rounded once, at its end, and PostgreSQL rounds after each addition; cast them to float8 to accept the rounding");
+        } else if (Set.of("sum", "avg", "mean").contains(function)) rewriteAggregate(expression, function);
         else if (function.matches("//?|div") && expression.path("children").size() == 2)
             rewriteDivision(expression, function.equals("div"));
         else if (function.matches("(percentile|quantile)_cont"))
@@ -290,6 +295,19 @@ public final class JsonArithmetic {
                 || of(expression) == Representation.REAL
                 || Trees.typeName(expression.at("/cast_type/type_info/child_type"))
                         .matches("DECIMAL|FLOAT");
+    }
+
+    private void holdAsDouble(JsonNode product) {
+        switch (of(product)) {
+            case NUMERIC -> set(product, Representation.QUOTIENT);
+            case JSON_EXACT, JSON_DECIMAL -> set(product, Representation.JSON_DOUBLE);
+            // DuckDB must be able to bind the product before it can name the types of the factors.
+            case OTHER ->
+                Trees.operands(product).stream()
+                        .filter(factor -> of(factor) == Representation.NUMERIC)
+                        .forEach(factor -> TreeDialect.wrap(duck, (ObjectNode) factor, NEAREST_DOUBLE));
+            default -> {}
+        }
     }
 
     /** Gives a number a type with digits after the point, since DuckDB casts a text to the type of the number that it is compared with. */
@@ -437,6 +455,10 @@ public final class JsonArithmetic {
                         && of(node.at("/children/0")).and(of(node.at("/children/1"))) == Representation.REAL))
             return Representation.REAL;
         if (isFloat(node)) return Representation.FLOAT;
+        if (function.matches("round|trunc")
+                && of(node.at("/children/0")) == Representation.EXACT
+                && node.at("/children/1").isObject()
+                && !Trees.is(node.at("/children/1"), "CONSTANT")) return Representation.NUMERIC;
         if (node.at("/value/type/id").asText().equals("DOUBLE")
                 || isNumericFunction(node)
                 || TimeArithmetic.isExtract(node)) return Representation.QUOTIENT;

@@ -11,6 +11,7 @@ import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import java.util.ArrayList;
@@ -24,18 +25,21 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Rewrites the clauses that sort, group or match {@link JsonbValues}. A clause that returns its keys, such as GROUP BY, cannot use sort keys. It
- * compares texts, which {@link JsonbKeys} checks. A live query would forget that check at a restart, so it drops the trailing zeros of its keys.
+ * Rewrites the clauses that sort, group or match {@link JsonbValues}. Aggregates with DISTINCT cannot use sort keys. They
+ * compare texts, which {@link JsonbKeys} checks. A live query would forget that check at a restart, and needs one text for each key of its table,
+ * so it drops the trailing zeros there.
  */
 final class JsonbClauses {
     private final DuckSession duck;
+    private final JsonNode statement;
     private final JsonbValues values;
     private final boolean isLive;
     private final Supplier<String> check;
     private final Set<JsonNode> items = Collections.newSetFromMap(new IdentityHashMap<>());
     private int places;
 
-    JsonbClauses(DuckSession duck, JsonbValues values, boolean isLive) {
+    JsonbClauses(DuckSession duck, JsonNode statement, JsonbValues values, boolean isLive) {
+        this.statement = statement;
         this.duck = duck;
         this.values = values;
         this.isLive = isLive;
@@ -54,17 +58,71 @@ final class JsonbClauses {
             }
             values.sortBy(key);
         }
-        for (JsonNode key : select.path("group_expressions")) {
-            boolean isInput = from.stream().anyMatch(column -> column.column().equalsIgnoreCase(Trees.columnName(key)));
-            Value group =
-                    named(key, isInput ? List.of() : result).map(Column::jsonb).orElse(values.valueOf(key));
-            if (group.kind() != Kind.OTHER) groupBy(select, group, isInput ? named(key, from) : Optional.empty());
+        boolean hasJsonb = result.stream().anyMatch(column -> column.jsonb().kind() != Kind.OTHER);
+        Optional<ArrayNode> distinct = DistinctRows.keysOfDistinct(select);
+        boolean usesKeys = hasJsonb
+                && distinct.isPresent()
+                && keepsTexts()
+                && !Trees.any(select.path("select_list"), node -> Trees.functionName(node)
+                        .equals("random"));
+        for (int i = 0; usesKeys && i < result.size(); i++)
+            distinct.orElseThrow()
+                    .add(
+                            result.get(i).jsonb().kind() == Kind.OTHER
+                                    ? duck.parseExpression(Integer.toString(i + 1))
+                                    : duck.call(
+                                            trimming(result.get(i).jsonb().kind()), expressionOf(result.get(i), from)));
+        if (!groupByValues(GroupKeys.of(select, from)))
+            for (JsonNode key : select.path("group_expressions")) {
+                boolean isInput =
+                        from.stream().anyMatch(column -> column.column().equalsIgnoreCase(Trees.columnName(key)));
+                Value group = named(key, isInput ? List.of() : result)
+                        .map(Column::jsonb)
+                        .orElse(values.valueOf(key));
+                if (group.kind() != Kind.OTHER) groupBy(select, group, isInput ? named(key, from) : Optional.empty());
+            }
+        if ((distinct.isPresent() && !usesKeys)
+                || select.path("aggregate_handling").asText().equals("FORCE_AGGREGATES"))
+            result.forEach(column -> match(column.jsonb()));
+    }
+
+    /** Whether a clause may compare values without their trailing zeros, and return them with those. */
+    private boolean keepsTexts() {
+        return (!isLive || Trees.any(statement, WindowCall::isWindow)) && DistinctRows.hasKnownColumns(statement);
+    }
+
+    private static String trimming(Kind kind) {
+        return kind == Kind.JSONB ? "jsonb_trim_scale" : "pg_nested_trim_scale";
+    }
+
+    /** Groups by the keys without their trailing zeros. Returns false, with no change, if a star or a subquery may use a key. */
+    private boolean groupByValues(GroupKeys groups) {
+        if (groups.keys().stream().allMatch(key -> values.of(key) == Kind.OTHER)
+                || !keepsTexts()
+                || groups.results().stream()
+                        .anyMatch(result -> Trees.any(result, node -> Trees.is(node, "STAR") || Trees.isQuery(node))))
+            return false;
+        List<ObjectNode> uses = groups.uses();
+        List<JsonNode> inGrouping = groups.results().stream()
+                .flatMap(result -> Trees.all(result, GroupKeys::isGrouping).stream())
+                .flatMap(call -> Trees.operands(call).stream())
+                .toList();
+        List<JsonNode> keys = groups.keys().stream().map(Trees::copy).toList();
+        for (int i = 0; i < keys.size(); i++) {
+            JsonNode key = keys.get(i);
+            Kind kind = values.of(groups.keys().get(i));
+            if (kind == Kind.OTHER) continue;
+            ObjectNode trimmed = duck.call(trimming(kind), key);
+            groups.select().withArrayProperty("group_expressions").set(i, trimmed);
+            for (JsonNode use : inGrouping)
+                if (Trees.isSame(key, use)) TreeDialect.wrap(duck, (ObjectNode) use, trimming(kind));
+            for (ObjectNode use : uses)
+                if (Trees.isSame(key, use)) {
+                    keepName(use);
+                    Trees.move(GroupKeys.textOf(duck, trimmed, key, isLive), use);
+                }
         }
-        boolean isDistinct = select.path("aggregate_handling").asText().equals("FORCE_AGGREGATES");
-        for (JsonNode modifier : select.path("modifiers"))
-            isDistinct |= Trees.type(modifier).equals("DISTINCT_MODIFIER")
-                    && modifier.path("distinct_on_targets").isEmpty();
-        if (isDistinct) result.forEach(column -> match(column.jsonb()));
+        return true;
     }
 
     /** DuckDB requires the same expression in GROUP BY and wherever the SELECT uses the key. */
@@ -87,13 +145,9 @@ final class JsonbClauses {
     }
 
     void setOperation(ObjectNode query, List<Column> result) {
-        boolean keepsAll = query.path("union_all").asBoolean()
-                || (query.path("setop_all").asBoolean()
-                        && query.path("setop_type").asText().startsWith("UNION"));
-        for (Column column : result) {
-            unify(column.jsonb());
-            if (!keepsAll) match(column.jsonb());
-        }
+        result.forEach(column -> unify(column.jsonb()));
+        if (!DistinctRows.keepsAll(query)
+                && result.stream().anyMatch(column -> column.jsonb().kind() != Kind.OTHER)) compareRows(query, result);
         List<ObjectNode> keys = sortKeys(query);
         keys.removeIf(key -> named(key, result)
                 .filter(column -> column.jsonb().kind() != Kind.OTHER)
@@ -109,6 +163,20 @@ final class JsonbClauses {
         JsonNode modifiers = query.replace("modifiers", query.arrayNode());
         enclose(query, "*");
         query.set("modifiers", modifiers);
+    }
+
+    private void compareRows(ObjectNode operation, List<Column> result) {
+        if (!operation.has("setop_type") || !keepsTexts()) {
+            result.forEach(column -> match(column.jsonb()));
+            return;
+        }
+        List<String> keys = new ArrayList<>();
+        for (Column column : result)
+            keys.add((column.jsonb().kind() == Kind.OTHER
+                            ? ""
+                            : trimming(column.jsonb().kind())) + "(#" + (keys.size() + 1) + ")");
+        DistinctRows.compareBy(
+                duck, operation, result.stream().map(Column::column).toList(), keys);
     }
 
     /** Rewrites the DISTINCT, PARTITION BY and ORDER BY of an aggregate or a window function. */
@@ -183,7 +251,7 @@ final class JsonbClauses {
         if (column.sources().isEmpty())
             throw new SqlFailure(
                     SqlState.FEATURE_NOT_SUPPORTED,
-                    "this column cannot be matched as jsonb through *, USING or NATURAL; name the columns, or join with ON");
+                    "this column cannot be matched as jsonb through *; name the columns");
         boolean isSingle = column.kind() == Kind.JSONB;
         places++;
         for (JsonNode source : column.sources()) {
@@ -194,7 +262,7 @@ final class JsonbClauses {
                         (ObjectNode) source,
                         isSingle ? "pg_jsonb_key" : "pg_nested_key",
                         Lexer.quoteString(check.get() + "/" + places));
-            else TreeDialect.wrap(duck, (ObjectNode) source, isSingle ? "jsonb_trim_scale" : "pg_nested_trim_scale");
+            else TreeDialect.wrap(duck, (ObjectNode) source, trimming(column.kind()));
         }
     }
 
@@ -223,7 +291,7 @@ final class JsonbClauses {
     }
 
     /** Returns the expressions of ORDER BY and DISTINCT ON. */
-    private static List<ObjectNode> sortKeys(JsonNode query) {
+    static List<ObjectNode> sortKeys(JsonNode query) {
         List<ObjectNode> keys = new ArrayList<>();
         for (JsonNode modifier : query.path("modifiers")) {
             modifier.path("orders").forEach(order -> keys.add((ObjectNode) order.path("expression")));

@@ -56,14 +56,24 @@ final class NestedArrays {
         else if (KEEPS_DIMENSIONS.matcher(operation).matches() && of(first) > 0) dimensions.put(node, of(first));
         else if (TAKES_ELEMENTS.matcher(operation).matches())
             node.path("children").forEach(this::flatten);
-        else if (operation.matches("ARRAY_(EXTRACT|SLICE)") && Trees.type(first).equals("ARRAY_SLICE") && of(first) > 1)
-            throw refusal();
+        else if (operation.matches("ARRAY_(EXTRACT|SLICE)")
+                && !isWholeSlice(node)
+                && Trees.type(first).equals("ARRAY_SLICE")
+                && of(first) > 1) throw refusal();
         else if (operation.equals("ARRAY_EXTRACT")) {
             incomplete.remove(first);
             if (of(first) < 2) return;
             dimensions.put(node, of(first) - 1);
             incomplete.add(node);
         }
+    }
+
+    /** Whether the subscript is {@code [:]}, for whose bounds DuckDB's parser puts empty lists. */
+    private static boolean isWholeSlice(JsonNode node) {
+        return Trees.operands(node).stream()
+                .skip(1)
+                .allMatch(bound -> bound.at("/value/type/id").asText().equals("LIST")
+                        || Trees.functionName(bound).equals("list_value"));
     }
 
     /** Refuses too few subscripts, for which PostgreSQL gives NULL. */

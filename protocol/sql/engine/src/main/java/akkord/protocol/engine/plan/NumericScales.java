@@ -11,6 +11,7 @@ import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.sql.Lexer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
 import java.math.BigDecimal;
 import java.util.IdentityHashMap;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Follows the scale of {@code numeric} values, which belongs to each value in PostgreSQL and to the type in DuckDB. Every expression has the
- * candidates of {@link NumericText}. Within one SELECT, many also have a formula that computes the scale of each value.
+ * candidates of {@link NumericText}. Where those do not tell the scale of each value, {@link NumericFormulas} computes its text.
  */
 final class NumericScales {
     static final Set<String> UNKNOWN = fixed(NumericText.UNKNOWN);
@@ -38,7 +39,8 @@ final class NumericScales {
     private final Origins origins;
     private final OperandTypes types;
     private final Map<JsonNode, Set<String>> candidates = new IdentityHashMap<>();
-    private final Map<JsonNode, Supplier<ObjectNode>> formulas = new IdentityHashMap<>();
+    private final Map<JsonNode, JsonNode> written = new IdentityHashMap<>();
+    private final Map<JsonNode, Supplier<List<JsonNode>>> fields = new IdentityHashMap<>();
 
     /** The digits that calls of {@code round} and {@code trunc} ask for. */
     private final Map<JsonNode, Integer> roundings = new IdentityHashMap<>();
@@ -81,6 +83,8 @@ final class NumericScales {
     }
 
     private static Set<String> ofConstant(JsonNode constant) {
+        if (constant.has(TreeDialect.SCALE_NOTE))
+            return fixed(constant.path(TreeDialect.SCALE_NOTE).asInt());
         JsonNode value = constant.at("/value/value");
         int scale = constant.at("/value/type/type_info/scale").asInt();
         if (value.isIntegralNumber())
@@ -124,22 +128,19 @@ final class NumericScales {
         String operation = Trees.operation(node);
         if (operation.matches("mode|.*ile_disc")) set(node, of(node.at("/order_bys/orders/0/expression")));
         else if (!operands.isEmpty()) followOperation(node, operation, operands);
-        ObjectNode written = Trees.object().setAll(node);
+        written.put(node, Trees.object().setAll(node));
         rewrite.accept(node);
         if (operation.matches("CASE_EXPR|OPERATOR_COALESCE|greatest|least")
                 && arithmetic.of(node) == Representation.NUMERIC) widen(operands);
-        if (operation.matches("greatest|least")) formulas.put(node, () -> firstEqual(written, operands));
-        if (operation.equals("sum")) followSum(node, written);
-        else if (operation.equals("avg") && JsonArithmetic.isQuotient(node)) followSum(node.at("/children/0"), written);
         // An average or a quotient of floating-point numbers has no scale.
-        else if (operation.matches("//?|avg") && arithmetic.of(node) == Representation.OTHER) set(node, SHORTEST);
+        if (operation.matches("//?|avg") && arithmetic.of(node) == Representation.OTHER) set(node, SHORTEST);
     }
 
     private void followOperation(ObjectNode node, String operation, List<JsonNode> operands) {
         JsonNode first = operands.get(0);
         switch (operation) {
             case "+", "-", "*", "%", "mod", "abs" -> {
-                if (operands.size() == 1) keep(node, first, withoutLiterals(of(first)));
+                if (operands.size() == 1) set(node, withoutLiterals(of(first)));
                 else combine(node, first, operands.get(1), operation.equals("*"));
             }
             case "/", "//", "avg" -> set(node, UNKNOWN);
@@ -149,11 +150,19 @@ final class NumericScales {
                 if (digits.asInt() <= ROUNDED_DIGITS_MAX
                         && !arithmetic.of(first).isFloat()) roundings.put(node, digits.asInt());
                 set(node, operands.size() == 1 || digits.canConvertToInt() ? fixed(digits.asInt()) : UNKNOWN);
-                if (operands.size() > 1) formulas.put(node, () -> call("greatest(0, 0)", Trees.copy(operands.get(1))));
             }
 
-            case "nullif", "pg_addend", "pg_numeric" -> keep(node, first, of(first));
+            case "nullif", "pg_addend", "pg_numeric" -> set(node, of(first));
+            // A sum has the largest scale of its addends.
+            case "sum" -> set(node, of(first).contains(NumericText.SHORTEST) ? UNKNOWN : withoutLiterals(of(first)));
             case "min",
+                    "first",
+                    "last",
+                    "any_value",
+                    "arg_min",
+                    "arg_max",
+                    "min_by",
+                    "max_by",
                     "max",
                     "first_value",
                     "last_value",
@@ -164,7 +173,9 @@ final class NumericScales {
                     "ARRAY_SLICE" -> set(node, of(first));
             case "lag", "lead" ->
                 set(node, union(of(first), union(of(node.path("default_expr")), of(node.at("/children/2")))));
-            case "greatest",
+            case "CASE_EXPR",
+                    "OPERATOR_COALESCE",
+                    "greatest",
                     "least",
                     "list_value",
                     "ARRAY_CONSTRUCTOR",
@@ -172,11 +183,6 @@ final class NumericScales {
                     "array_prepend",
                     "array_cat",
                     "pg_concatenate" -> set(node, ofAll(operands));
-            case "CASE_EXPR", "OPERATOR_COALESCE" -> {
-                set(node, ofAll(operands));
-                JsonNode checks = node.path("case_checks");
-                formulas.put(node, () -> choice(checks, operands));
-            }
             case "row" ->
                 set(
                         node,
@@ -210,28 +216,32 @@ final class NumericScales {
     }
 
     private void followCast(ObjectNode cast) {
-        JsonNode type = cast.at("/cast_type/type_info").has("child_type")
-                ? cast.at("/cast_type/type_info/child_type")
-                : cast.path("cast_type");
-        if (!ImplicitRounding.isDecimal(type)) return;
-        int scale = type.at("/type_info/scale").asInt();
+        if (!ImplicitRounding.isDecimal(elementType(cast))) return;
         JsonNode value = JsonArithmetic.castValue(cast);
-        if (scale != ResultType.BARE_NUMERIC_SCALE
-                || type.at("/type_info/width").asInt() < 38
-                || cast.has(Trees.TYPE_NOTE)) set(cast, fixed(scale));
-        else if (!of(value).isEmpty()
-                && (arithmetic.of(value).isFloat() || !arithmetic.of(value).isLeftToDuckDb()))
-            keep(cast, value, of(value));
+        if (!isBareCast(cast))
+            set(cast, fixed(elementType(cast).at("/type_info/scale").asInt()));
+        else if (isNumber(value)) set(cast, of(value));
         else if (value.at("/value/is_null").asBoolean()) set(cast, Set.of(NumericText.LITERAL + 0));
-        else {
-            set(cast, of(value).isEmpty() || arithmetic.of(value).isText() ? UNKNOWN : of(value));
-            formulas.put(cast, () -> call("pg_written_scale(0)", Trees.copy(value)));
-        }
+        else set(cast, of(value).isEmpty() || arithmetic.of(value).isText() ? UNKNOWN : of(value));
     }
 
-    private void keep(JsonNode node, JsonNode operand, Set<String> scales) {
-        set(node, scales);
-        formulas.put(node, () -> scaleOf(operand));
+    private static JsonNode elementType(JsonNode cast) {
+        return cast.at("/cast_type/type_info").has("child_type")
+                ? cast.at("/cast_type/type_info/child_type")
+                : cast.path("cast_type");
+    }
+
+    /** Whether the expression is a cast to {@code numeric} without a scale, or to an array of it. */
+    static boolean isBareCast(JsonNode cast) {
+        JsonNode type = elementType(cast).path("type_info");
+        return type.path("scale").asInt() == ResultType.BARE_NUMERIC_SCALE
+                && type.path("width").asInt() == 38
+                && !cast.has(Trees.TYPE_NOTE);
+    }
+
+    boolean isNumber(JsonNode value) {
+        return !of(value).isEmpty()
+                && (arithmetic.of(value).isFloat() || !arithmetic.of(value).isLeftToDuckDb());
     }
 
     private void combine(JsonNode node, JsonNode left, JsonNode right, boolean isProduct) {
@@ -243,7 +253,6 @@ final class NumericScales {
                                 ? NumericText.digits(a) + NumericText.digits(b)
                                 : Math.max(NumericText.digits(a), NumericText.digits(b))));
         set(node, scales);
-        formulas.put(node, () -> call(isProduct ? "a + b" : "greatest(a, b)", scaleOf(left), scaleOf(right)));
     }
 
     /** DuckDB would round all alternatives to the smallest scale that a decimal of 38 digits has among them. */
@@ -270,72 +279,33 @@ final class NumericScales {
         return digits.size() == 1 ? digits.get(0) : 0;
     }
 
-    /** Returns the scale of the first value that equals the result. */
-    private ObjectNode firstEqual(ObjectNode result, List<JsonNode> values) {
-        ObjectNode first = duck.parseExpression("coalesce(0, 0)");
-        first.putArray("children")
-                .addAll(values.stream()
-                        .map(value -> call(
-                                "pg_scale_if_equal(0, 0, 0)",
-                                Trees.copy(value),
-                                ((ObjectNode) Trees.copy(result)).put("alias", ""),
-                                scaleOf(value)))
-                        .toList());
-        return first;
+    /** Returns an expression as it was before the rewrite in {@link #follow}. */
+    JsonNode asWritten(JsonNode value) {
+        return written.getOrDefault(value, value);
     }
 
-    /** A sum has the largest scale of its addends. */
-    private void followSum(JsonNode sum, ObjectNode original) {
-        JsonNode addend = original.at("/children/0");
-        set(sum, of(addend).contains(NumericText.SHORTEST) ? UNKNOWN : withoutLiterals(of(addend)));
-
-        formulas.put(sum, () -> {
-            ObjectNode max = ((ObjectNode) Trees.copy(original))
-                    .put("alias", "")
-                    .put("distinct", false)
-                    .put("function_name", "max");
-            max.remove("qualified_name");
-            max.putArray("children").add(scaleUnlessNull(addend));
-            return max;
-        });
+    /** Notes the row of a table. @param references gives a reference to each column */
+    void addRow(JsonNode row, Supplier<List<JsonNode>> references) {
+        fields.put(row, Suppliers.memoize(references::get));
     }
 
-    /** Returns the CASE or {@code coalesce} that chooses the scale of the chosen value. */
-    private ObjectNode choice(JsonNode checks, List<JsonNode> values) {
-        if (checks.isMissingNode()) {
-            ObjectNode first = duck.parseExpression("coalesce(0, 0)");
-            first.putArray("children")
-                    .addAll(values.stream().map(this::scaleUnlessNull).toList());
-            return first;
-        }
-        ObjectNode choice = duck.parseExpression("CASE WHEN true THEN 0 END");
-        choice.set("else_expr", scaleOf(values.get(0)));
-        choice.set("case_checks", Trees.copy(checks));
-        for (int i = 1; i < values.size(); i++)
-            ((ObjectNode) choice.path("case_checks").get(i - 1)).set("then_expr", scaleOf(values.get(i)));
-        return choice;
+    /** Returns references to the columns of a table's row; none for another value. */
+    List<JsonNode> fieldsOf(JsonNode row) {
+        return fields.getOrDefault(row, List::of).get();
     }
 
-    private ObjectNode scaleUnlessNull(JsonNode value) {
-        return call("pg_scale_unless_null(0, 0)", Trees.copy(value), scaleOf(value));
-    }
-
-    private ObjectNode scaleOf(JsonNode value) {
-        ObjectNode scale = argumentFor(value);
-        return Trees.isString(scale) ? call("pg_scale(0, 0)", Trees.copy(value), scale) : scale;
-    }
-
-    /** Returns an expression for the value's scale, or else the text of its candidates. */
-    ObjectNode argumentFor(JsonNode value) {
-        Set<String> scales = withoutLiterals(of(value));
-        if (isFixed(value)) return duck.parseExpression(scales.iterator().next());
-        Supplier<ObjectNode> formula = formulas.get(value);
-        if (formula != null
-                && !scales.equals(SHORTEST)
-                && !origins.isGrouped(value)
-                && !Trees.any(value, part -> Trees.functionName(part).matches("random|unnest|jsonb?_array_elements.*")))
-            return formula.get();
-        return duck.parseExpression(candidatesOf(value));
+    /** Whether each value fits only one candidate. */
+    boolean isCertain(JsonNode value) {
+        Set<String> all = of(value);
+        if (all.isEmpty()) return arithmetic.of(value) == Representation.UNTYPED;
+        return isFixed(value)
+                || all.equals(SHORTEST)
+                || all.size()
+                        == all.stream()
+                                .filter(each -> each.startsWith(NumericText.LITERAL))
+                                .map(each -> new BigDecimal(each.substring(1)).stripTrailingZeros())
+                                .distinct()
+                                .count();
     }
 
     /** Whether all values have one known scale. */
@@ -346,13 +316,7 @@ final class NumericScales {
 
     /** Returns the candidates as a quoted text. */
     String candidatesOf(JsonNode value) {
-        return Lexer.quoteString(String.join(",", new TreeSet<>(of(value))));
-    }
-
-    private ObjectNode call(String template, JsonNode... arguments) {
-        ObjectNode call = duck.parseExpression(template);
-        for (int i = 0; i < arguments.length; i++)
-            call.withArrayProperty("children").set(i, arguments[i]);
-        return call;
+        return Lexer.quoteString(
+                String.join(",", new TreeSet<>(isFixed(value) ? withoutLiterals(of(value)) : of(value))));
     }
 }

@@ -5,15 +5,10 @@ import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.plan.ColumnNames.Column;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
-import akkord.protocol.sql.Tokens;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,34 +27,15 @@ final class OuterColumns {
         RESULT,
         /** The left side of a join, until a subquery on its right side is entered. */
         LEFT,
-        NOT_LATERAL,
-        PERHAPS_LATERAL
+        NOT_LATERAL
     }
 
     private final Map<List<Column>, Scope> kinds = new IdentityHashMap<>();
     /** The references in GROUP BY and QUALIFY, which may name a result. */
     private final Set<JsonNode> resultReaders = Sets.newIdentityHashSet();
 
-    private final Multiset<String> laterals;
-    private final Multiset<String> subqueries = HashMultiset.create();
-
-    /** @param laterals from {@link #lateralAliases} */
-    OuterColumns(JsonNode query, Multiset<String> laterals) {
-        this.laterals = laterals;
-        for (JsonNode table : Trees.all(query, node -> Trees.isTable(node) && node.has("subquery")))
-            subqueries.add(table.path("alias").asText());
-    }
-
-    /** Returns the word after each LATERAL subquery. The syntax tree does not tell those from other subqueries. */
-    static List<String> lateralAliases(String statement) {
-        List<String> aliases = new ArrayList<>();
-        Deque<Boolean> inLateral = new ArrayDeque<>();
-        for (Tokens in = new Tokens(statement); !in.atEnd(); in.next())
-            if (in.peek(0).is("(")) inLateral.push(in.peek(-1).is("lateral"));
-            else if (in.peek(0).is(")") && Boolean.TRUE.equals(inLateral.poll()))
-                aliases.add(in.peek(in.peek(1).is("as") ? 2 : 1).name());
-        return aliases;
-    }
+    /** For the results of each SELECT, the alias of the one that is being rewritten. */
+    private final Map<List<Column>, String> ownAliases = new IdentityHashMap<>();
 
     /** Gives each subquery in a FROM an alias. It depends only on the place, so that an expression stays equal to its repetition in GROUP BY. */
     static void nameSubqueries(JsonNode table, String place) {
@@ -74,6 +50,10 @@ final class OuterColumns {
         kinds.put(result, Scope.RESULT);
         select.path("group_expressions").forEach(resultReaders::add);
         resultReaders.addAll(Trees.all(select.path("qualify"), node -> Trees.is(node, "COLUMN_REF")));
+    }
+
+    void enterItem(JsonNode item, List<Column> result) {
+        ownAliases.put(result, item.path("alias").asText());
     }
 
     void addLeftSide(List<Column> columns) {
@@ -91,46 +71,36 @@ final class OuterColumns {
         scopes.replaceAll(scope -> {
             if (kinds.get(scope) != Scope.LEFT) return scope;
             List<Column> entered = new ArrayList<>(scope);
-            kinds.put(entered, leftSideOf(table));
+            kinds.put(
+                    entered,
+                    table.has("subquery") && !table.has(TreeDialect.LATERAL_NOTE) ? Scope.NOT_LATERAL : Scope.VISIBLE);
             return entered;
         });
         return scopes;
-    }
-
-    private Scope leftSideOf(JsonNode table) {
-        String alias = table.path("alias").asText();
-        if (!table.has("subquery") || TreeDialect.isScalarInFrom(table)) return Scope.VISIBLE;
-        if (alias.startsWith(UNNAMED) ? subqueries.containsAll(laterals) : !laterals.contains(alias))
-            return Scope.NOT_LATERAL;
-        return laterals.contains(alias) && laterals.count(alias) == subqueries.count(alias)
-                ? Scope.VISIBLE
-                : Scope.PERHAPS_LATERAL;
     }
 
     /** @param scopes nearest first */
     void qualify(JsonNode reference, List<List<Column>> scopes) {
         if (Trees.columnPath(reference).size() != 1) return;
         boolean isHidden = false;
-        boolean isInDoubt = false;
+        boolean isOwnAlias = false;
         for (int level = 0; level < scopes.size(); level++) {
             List<List<Column>> scope = scopes.subList(level, level + 1);
             Scope kind = kinds.getOrDefault(scope.get(0), Scope.VISIBLE);
             Column column = ColumnNames.find(reference, scope).orElse(null);
+            isOwnAlias |= Trees.columnName(reference).equalsIgnoreCase(ownAliases.get(scope.get(0)));
             if (column == null)
                 isHidden |= kind != Scope.RESULT
                         && !WholeRows.fields(reference, scope).isEmpty();
             else if (kind == Scope.RESULT) {
                 if (level == 0 || (level == 1 && seesResults(reference))) return;
                 isHidden |= column.table().isEmpty();
-            } else if (kind == Scope.NOT_LATERAL || (kind == Scope.PERHAPS_LATERAL && !isHidden)) {
-                isHidden = true;
-                isInDoubt |= kind == Scope.PERHAPS_LATERAL;
-            } else {
+            } else if (kind == Scope.NOT_LATERAL) isHidden = true;
+            else {
+                isHidden |= isOwnAlias && isUnique(column, scopes.subList(0, level), scope.get(0));
                 // The parameter of a lambda has no table.
                 if (!isHidden || column.table().isEmpty()) return;
-                if (isInDoubt
-                        || kind == Scope.PERHAPS_LATERAL
-                        || !isUnique(column, scopes.subList(0, level), scope.get(0))) throw refusal(column);
+                if (!isUnique(column, scopes.subList(0, level), scope.get(0))) throw refusal(column);
                 reference.withArrayProperty("column_names").insert(0, column.table());
                 return;
             }

@@ -7,6 +7,7 @@ import akkord.protocol.engine.dialect.Shorthands;
 import akkord.protocol.engine.dialect.TokenDialect;
 import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.duckdb.NumericText;
 import akkord.protocol.engine.duckdb.ResultType;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.iceberg.TableAndTail;
@@ -27,8 +28,6 @@ import akkord.protocol.sql.SqlType;
 import akkord.protocol.sql.Token;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -59,7 +58,6 @@ public final class Planner {
     private final Set<String> quotedNames = new HashSet<>();
 
     private final Set<String> bareNames = new HashSet<>();
-    private final Multiset<String> lateralAliases = HashMultiset.create();
     private final Map<JsonNode, List<DuckSession.Column>> catalogColumns = new IdentityHashMap<>();
     /** About the query that was last resolved. */
     private Optional<ColumnNames.Findings> resolved = Optional.empty();
@@ -73,6 +71,8 @@ public final class Planner {
     private boolean hasDecimals;
     private boolean mayBeBinary;
     private boolean roundsDecimals;
+    private List<String> expressionNotices = List.of();
+    private boolean mayRefuseText;
     private boolean mayDivideDecimals;
     private boolean needsTypes;
     private boolean hasPathAsKey;
@@ -152,8 +152,7 @@ public final class Planner {
         if (!isLegacy) RareForms.check(select.getStatement());
         for (Token token : Lexer.tokens(select.getStatement()))
             if (token.isName()) (token.kind() == Token.Kind.QUOTED_NAME ? quotedNames : bareNames).add(token.name());
-        if (!isLegacy) TypeNames.check(select.getStatement());
-        lateralAliases.addAll(OuterColumns.lateralAliases(select.getStatement()));
+        if (!isLegacy) Sets.union(bareNames, quotedNames).forEach(catalog::prepare);
         dialect.translate(query);
         return query;
     }
@@ -222,7 +221,6 @@ public final class Planner {
                         needsWideJsonEach,
                         isLive,
                         isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames),
-                        lateralAliases,
                         catalogColumns,
                         operandTypes));
         NestedMacros.limit(query);
@@ -231,6 +229,8 @@ public final class Planner {
         mayRoundText = found.mayRoundText();
         hasDivision = found.hasDivision();
         mayBeBinary = found.mayBeBinary();
+        expressionNotices = Trees.notices(query);
+        mayRefuseText = Trees.any(query, node -> node.has(NumericFormulas.UNCERTAIN_NOTE));
         needsTypes = found.needsTypes();
         hasDecimals = Trees.any(query, ImplicitRounding::isDecimal)
                 || tables.values().stream()
@@ -262,6 +262,8 @@ public final class Planner {
             throw new SqlFailure(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "the type of an operand of a division, an average or a comparison is not known; cast the operands to numeric or float8");
+        // A live query would otherwise skip its rows one by one.
+        if (isLive && mayRefuseText) throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, NumericText.REFUSAL);
         if (mayMisreadLiterals) QuotedLiterals.check(plan);
         roundsDecimals = hasDecimals && ImplicitRounding.isIn(plan);
         return columns;
@@ -290,6 +292,8 @@ public final class Planner {
                     .setMessage(
                             "the statement combines numeric values of different scales, and rounds them to a smaller scale; cast them to one type, such as numeric(38, 12), to keep their digits")
                     .build());
+        for (String message : expressionNotices)
+            notices.add(SqlNotice.newBuilder().setMessage(message).build());
         if (hasPathAsKey)
             notices.add(SqlNotice.newBuilder()
                     .setMessage(

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** PostgreSQL computes and compares a {@code real} with any other number in double precision. DuckDB would use single precision. */
-record Reals(DuckSession duck, JsonArithmetic arithmetic) {
+record Reals(DuckSession duck, JsonArithmetic arithmetic, ExpressionTypes types) {
     private static final Pattern OPERATORS = Pattern.compile("[-+*/]|//|COMPARE_.*|nullif");
     private static final Pattern TAKES_DOUBLE = Pattern.compile("round|trunc|floor|ceil|ceiling|sign");
 
@@ -44,6 +44,7 @@ record Reals(DuckSession duck, JsonArithmetic arithmetic) {
     }
 
     private boolean isExact(JsonNode value) {
+        if (arithmetic.of(value) == Representation.OTHER) return types.of(value).matches("int.|numeric");
         return arithmetic.of(value) != Representation.UNTYPED
                 && !arithmetic.of(value).isLeftToDuckDb();
     }

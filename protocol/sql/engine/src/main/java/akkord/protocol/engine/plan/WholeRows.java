@@ -46,6 +46,17 @@ final class WholeRows {
                 .orElse(List.of());
     }
 
+    /** Turns {@code (t).a} into {@code t.a}, whose type is followed. */
+    void rewriteField(JsonNode node, List<List<Column>> scopes) {
+        if (!Trees.type(node).equals("STRUCT_EXTRACT")) return;
+        JsonNode row = node.at("/children/0");
+        if (fields(row, scopes).isEmpty()
+                || scopes.stream()
+                        .anyMatch(scope -> ColumnNames.find(row, List.of(scope)).isPresent())) return;
+        row.withArrayProperty("column_names").add(node.at("/children/1/value/value"));
+        Trees.replace((ObjectNode) node, (ObjectNode) row);
+    }
+
     void rewriteRow(ObjectNode row, List<Column> fields) {
         rows.add(row);
         JsonNode side = optional.get(fields.get(0));

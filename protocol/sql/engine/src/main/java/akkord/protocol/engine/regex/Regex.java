@@ -104,4 +104,19 @@ public final class Regex {
         groups.get().capture(text, match.start(), match.end(), found);
         return Arrays.<@Nullable String>asList(found);
     }
+
+    /** Returns the regular expression for a pattern of SIMILAR TO. */
+    public static String ofSimilar(String pattern) {
+        String regex = java.util.regex.Pattern.compile("(?s)\\\\.|\\[\\^?]?(?:\\[:\\w+:]|\\\\.|[^]])*]|[%_.^$]")
+                .matcher(pattern)
+                .replaceAll(part -> java.util.regex.Matcher.quoteReplacement(
+                        switch (part.group()) {
+                            case "%" -> ".*";
+                            case "_" -> ".";
+                            case "\\\"" -> ")(?:";
+                            case ".", "^", "$" -> "\\" + part.group();
+                            default -> part.group();
+                        }));
+        return "^(?:" + regex + ")$";
+    }
 }

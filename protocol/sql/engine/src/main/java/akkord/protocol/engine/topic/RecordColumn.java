@@ -38,7 +38,7 @@ public enum RecordColumn {
         return vector;
     }
 
-    String sqlType() {
+    public String sqlType() {
         return sqlType;
     }
 
