@@ -134,8 +134,7 @@ class JsonSchemaTest {
 
     @Test
     void workWithinTheLimitOfStepsStillMeetsTheLimitOfCpuTime() {
-        SchemaLimits hasty = new SchemaLimits(
-                1000, 1, 10, 10, 1 << 20, 200_000, 1_000_000, Duration.ZERO, SchemaLimits.DEFAULTS.memory());
+        SchemaLimits hasty = TestSchemas.defaultsWithCpuTime(Duration.ZERO);
         ParsedSchema schema =
                 new SchemaParser(hasty).parse(new SchemaSource(SchemaType.JSON, quoted("{'items':{'minimum':0}}")));
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akkord.protocol.schema.SchemaType;
 import akkord.protocol.schemas.parser.SchemaParser;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +17,31 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 /** Texts have apostrophes for quotation marks. */
 final class TestSchemas {
 
+    /** With the default CPU time, the machine's speed would decide which limit a test meets first. */
+    private static final SchemaLimits LIMITS = defaultsWithCpuTime(Duration.ofMinutes(1));
+
     private TestSchemas() {}
+
+    static SchemaLimits defaultsWithCpuTime(Duration cpuTimeMax) {
+        SchemaLimits defaults = SchemaLimits.DEFAULTS;
+        return new SchemaLimits(
+                defaults.schemaBytesMax(),
+                defaults.referencesMax(),
+                defaults.schemaDepthMax(),
+                defaults.payloadDepthMax(),
+                defaults.decodedBytesMax(),
+                defaults.jsonValuesMax(),
+                defaults.stepsMax(),
+                cpuTimeMax,
+                defaults.memory());
+    }
 
     static String quoted(String text) {
         return text.replace('\'', '"');
     }
 
     static ParsedSchema parse(SchemaType type, String text, Map<String, String> references) {
-        return new SchemaParser(SchemaLimits.DEFAULTS).parse(new SchemaSource(type, quoted(text), references));
+        return new SchemaParser(LIMITS).parse(new SchemaSource(type, quoted(text), references));
     }
 
     static ParsedSchema avro(String text) {
@@ -71,7 +89,7 @@ final class TestSchemas {
 
     /** The registry stores these forms and parses them again. */
     static void assertStable(ParsedSchema schema, Map<String, String> references) {
-        SchemaParser parser = new SchemaParser(SchemaLimits.DEFAULTS);
+        SchemaParser parser = new SchemaParser(LIMITS);
         for (String form : List.of(schema.canonical(), schema.normalized()))
             assertThat(parser.parse(new SchemaSource(schema.type(), form, references))
                             .canonical())
