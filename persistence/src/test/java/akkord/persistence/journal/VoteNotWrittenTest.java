@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
@@ -29,17 +30,22 @@ class VoteNotWrittenTest {
                     .filter(id -> id != leader.id())
                     .map(cluster::node)
                     .toList();
+            List<Path> obstacles = new ArrayList<>();
             for (JournalCluster.Node node : others) {
-                // Only opening the journal again removes the obstacle, and only a candidate does that. A voter that is
-                // behind is none.
+                // A voter that is behind does not become a candidate.
                 JournalCluster.await(
                         "the entry at every voter", () -> !node.local("a").isEmpty());
                 Path vote = BareJournal.files(folder.resolve("" + node.id()), "raft-meta")
                         .get(0);
                 // in the place where the next vote would be written first
-                Files.createDirectory(vote.resolveSibling("raft-meta.tmp"));
+                obstacles.add(Files.createDirectory(vote.resolveSibling("raft-meta.tmp")));
             }
             cluster.kill(leader.id());
+            JournalCluster.await(
+                    "a stuck candidate to open its journal again, which removes its obstacle",
+                    () -> !obstacles.stream().allMatch(Files::isDirectory));
+            // Its requests can make the other voter a follower, which has no reason to open its journal again.
+            for (Path obstacle : obstacles) if (Files.isDirectory(obstacle)) Files.deleteIfExists(obstacle);
             boolean written = false;
             while (!written) written = isWritten(others.get(0));
         }
