@@ -83,7 +83,7 @@ final class SessionUpkeep extends AbstractBehavior<SessionUpkeep.Command> {
         Throwable failure = next.failure();
         Reaper.Task task = failure != null
                 ? null
-                : node.reapers().apply(watch.shard).review(watch.owners(), System.currentTimeMillis());
+                : node.watches().review(watch, node.reapers().apply(watch.shard));
         if (task != null) {
             continueAfter(watch, node.log().fence(task.writers()).thenCompose(fenced -> run(watch, task)));
             return this;

@@ -8,6 +8,7 @@ import akkord.protocol.door.mqtt.shard.ShardQueries;
 import akkord.protocol.door.mqtt.state.LastChanges;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Owners;
+import akkord.protocol.door.mqtt.state.Reaper;
 import akkord.protocol.door.mqtt.state.SessionCopy;
 import akkord.protocol.door.mqtt.state.SessionRecords;
 import akkord.protocol.door.mqtt.state.Shards;
@@ -160,6 +161,11 @@ public final class SessionWatches {
 
     boolean isOpenHere(long token) {
         return listeners.containsKey(token);
+    }
+
+    /** No record is applied meanwhile. Otherwise a connection could take over the session and end, and seem an abandoned claim. */
+    synchronized Reaper.@Nullable Task review(SessionWatch watch, Reaper reaper) {
+        return reaper.review(watch.owners, System.currentTimeMillis());
     }
 
     synchronized boolean isEmpty() {

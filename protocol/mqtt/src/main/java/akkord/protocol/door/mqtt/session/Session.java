@@ -44,6 +44,8 @@ public final class Session {
     private static final Reason STATE_UNAVAILABLE =
             new Reason(ReasonCode.SERVER_BUSY, "the session could not be stored; connect again");
 
+    private static final long REWRITE_PAUSE_MILLIS = 500;
+
     /** In the order in which they are passed; most connections skip some. */
     private enum Phase {
         /** The claim is being written, or the previous owner is handing over. */
@@ -69,6 +71,9 @@ public final class Session {
         final Identity identity;
         boolean isSessionPresent;
         boolean isWaitOver;
+
+        /** Whether the presence that replaces the claim has been read back. */
+        boolean isEstablished;
 
         /** The token of the previous connection, once this one has begun to mark it as offline. */
         long endedToken;
@@ -177,6 +182,7 @@ public final class Session {
     public void onOwners(Owners owners) {
         if (phase == Phase.ENDED) return;
         Owner own = owners.of(token);
+        if (opening != null && own != null && own.isEstablished()) opening.isEstablished = true;
         if (own == null || !own.hasPresence() || (own.isEstablished() && !own.isOnline())) onOffline(own);
         else if (owners.hasNewerThan(own)) {
             isFenced = true;
@@ -435,8 +441,22 @@ public final class Session {
             else if (hasLostGroups) offline.getGroupsBuilder().clearNames().setUnknown(true);
             changes.add(StateKey.presence(parts.clientId(), token).set(offline.build()));
         }
-        if (!changes.isEmpty()) state.write(changes, this::release);
+        if (!changes.isEmpty()) writeLast(changes);
         if (last == null) release();
+    }
+
+    /**
+     * The reaper deletes a released connection of which this node has read only the claim. A failed write may have made that
+     * connection the session's only owner, so it repeats its last write until it has read more than its claim.
+     */
+    private void writeLast(List<StateChange> changes) {
+        state.write(changes, () -> {
+            if (opening == null || opening.isEstablished) release();
+            else if (phase == Phase.LEAVING)
+                link.after(REWRITE_PAUSE_MILLIS, () -> {
+                    if (phase == Phase.LEAVING) writeLast(changes);
+                });
+        });
     }
 
     private void close() {

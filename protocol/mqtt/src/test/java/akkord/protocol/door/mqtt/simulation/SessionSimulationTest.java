@@ -36,6 +36,11 @@ class SessionSimulationTest {
     }
 
     @Test
+    void aSessionSurvivesATakeoverWhoseWritesAreStoredButReportedAsFailed() {
+        new Cluster(350440870992L, Fault.NONE, true).run();
+    }
+
+    @Test
     void noSubscriptionBeginsAfterANewerValueAndBeforeAnOlderOne() {
         for (long seed = 0; seed < 200; seed++) new Cluster(seed, Fault.NONE, false).subscribeDuringWrites();
     }
