@@ -70,6 +70,7 @@ public final class Session {
         final Connect connect;
         final Identity identity;
         boolean isSessionPresent;
+        boolean hasWaitBegun;
         boolean isWaitOver;
 
         /** Whether the presence that replaces the claim has been read back. */
@@ -276,11 +277,13 @@ public final class Session {
         if (parts.settings().bindsSessionsToUsers()
                 && owners.belongsToOtherThan(own.identity.principal(), link.nowMillis())) end(OTHER_USER);
         else if (own.isWaitOver || !Takeover.shouldWaitFor(owners, token, state::isAlive)) takeOver(own, previous);
-        else if (isFirst)
+        else if (!own.hasWaitBegun) {
+            own.hasWaitBegun = true;
             link.after(parts.settings().handoverTimeoutMillis(), () -> {
                 own.isWaitOver = true;
                 if (phase == Phase.CLAIMING) onClaimed(Objects.requireNonNull(own.owners));
             });
+        }
     }
 
     /** The previous connection is ended and fenced before its will, so that none of its messages follows the will. */

@@ -41,6 +41,11 @@ class SessionSimulationTest {
     }
 
     @Test
+    void aWaitForAHandoverEndsAlsoIfItBeginsDuringTheTakeover() {
+        new Cluster(1009171, Fault.NONE, false).run();
+    }
+
+    @Test
     void noSubscriptionBeginsAfterANewerValueAndBeforeAnOlderOne() {
         for (long seed = 0; seed < 200; seed++) new Cluster(seed, Fault.NONE, false).subscribeDuringWrites();
     }
