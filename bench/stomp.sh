@@ -44,6 +44,7 @@ stomp_rabbitmq() {
 }
 
 stomp() {
+  ((STOMP_BACKLOG == 0 || STOMP_BACKLOG >= STOMP_MESSAGES)) || die "STOMP_BACKLOG must be 0, or at least $STOMP_MESSAGES"
   local round name
   for ((round = 1; round <= ROUNDS; round++)); do
     say "stomp: round $round of $ROUNDS"
