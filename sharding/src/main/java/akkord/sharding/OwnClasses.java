@@ -4,9 +4,10 @@ import java.io.File;
 import java.io.IOException;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 
 /**
- * Loads every class of the node without initializing it. A single node uses only some of them. The others
+ * Loads the classes of the node without initializing them. A single node uses only some of them. The others
  * (following, failover) would otherwise be read from the jars at the moment when other nodes wait for this one.
  */
 final class OwnClasses {
@@ -16,6 +17,9 @@ final class OwnClasses {
     private static final String ENGINE_JAR_PREFIX = "akkord-protocol-engine-";
 
     private static final String CLASS_SUFFIX = ".class";
+
+    /** The whole archive of classes is resident in every node. These generated classes are large, and a node uses few of them. */
+    private static final Pattern RARELY_USED = Pattern.compile("akkord/protocol/grpc/(engine/.*|.*\\$Builder)");
 
     private OwnClasses() {}
 
@@ -38,6 +42,7 @@ final class OwnClasses {
                 String path = entry.getName();
                 if (!path.endsWith(CLASS_SUFFIX) || path.endsWith("-info.class")) continue;
                 String name = path.substring(0, path.length() - CLASS_SUFFIX.length());
+                if (RARELY_USED.matcher(name).matches()) continue;
                 Class.forName(name.replace('/', '.'), false, OwnClasses.class.getClassLoader());
                 count++;
             }
