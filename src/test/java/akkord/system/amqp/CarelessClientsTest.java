@@ -9,7 +9,6 @@ import akkord.system.Eventually;
 import akkord.system.Ports;
 import akkord.system.RunningNode;
 import akkord.system.amqp.Rabbit.Inbox;
-import akkord.system.amqp10.Jms;
 import akkord.system.amqp10.RawReceiver;
 import akkord.system.stomp.StompClient;
 import akkord.system.stomp.StompSocket;
@@ -17,8 +16,6 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
-import jakarta.jms.MessageProducer;
-import jakarta.jms.Session;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +50,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients of queues that do not acknowledge, do not read, or publish too much at once, at a node with a small memory budget. */
+/** Clients of queues that do not acknowledge or do not read, at a node with a small memory budget. */
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("amqp")
 class CarelessClientsTest {
@@ -159,31 +156,6 @@ class CarelessClientsTest {
             }
         assertThat(numbers).doesNotHaveDuplicates();
         assertThat(connections).allMatch(Connection::isOpen);
-    }
-
-    @Test
-    void largePublishesOfManyClientsWaitForMemoryAndAreAllConfirmed() throws Exception {
-        int publishers = 8;
-        ExecutorService threads = Executors.newFixedThreadPool(publishers);
-        try {
-            List<Channel> channels = new ArrayList<>();
-            while (channels.size() < publishers)
-                channels.add(connect(Rabbit.factory(PORT)).createChannel());
-            List<Future<Boolean>> confirmed = new ArrayList<>();
-            for (int publisher = 0; publisher < publishers; publisher++) {
-                Channel own = channels.get(publisher);
-                byte[] body = body(publisher, (1 + publisher) << 20);
-                own.confirmSelect();
-                confirmed.add(threads.submit(() -> {
-                    for (int count = 0; count < 3; count++) own.basicPublish("", name, null, body);
-                    return own.waitForConfirms(WITHIN.toMillis());
-                }));
-            }
-            for (Future<Boolean> each : confirmed) assertThat(each.get()).isTrue();
-        } finally {
-            threads.shutdownNow();
-        }
-        assertThat(channel.queueDelete(name).getMessageCount()).isEqualTo(3 * publishers);
     }
 
     @Test
@@ -318,33 +290,12 @@ class CarelessClientsTest {
         assertThat(together(readers)).as(node.logTail()).containsOnly(true);
     }
 
-    @Test
-    void largePublishesOverStompAndJmsWaitForMemoryToo() throws Exception {
-        String body = text(0);
-        List<Callable<Object>> publishers = new ArrayList<>();
-        for (int pair = 0; pair < 6; pair++) {
-            StompClient stomp = closedLater(StompClient.open(STOMP_PORT)).connect();
-            publishers.add(() -> stomp.send("/queue/" + name, body).send("/queue/" + name, body));
-            Session jms = closedLater(Jms.factory("amqp://127.0.0.1:" + PORT).createConnection())
-                    .createSession();
-            MessageProducer producer = jms.createProducer(jms.createQueue(name));
-            publishers.add(() -> {
-                for (int count = 0; count < 2; count++) producer.send(jms.createTextMessage(body));
-                return producer;
-            });
-        }
-
-        together(publishers);
-
-        assertThat(channel.queueDelete(name).getMessageCount()).isEqualTo(2 * publishers.size());
-    }
-
     /** Returns about 3 MB that begin with the number. */
-    private static String text(int number) {
+    static String text(int number) {
         return number + " " + Base64.getEncoder().encodeToString(body(number, 2_300_000));
     }
 
-    private static <T> List<T> together(List<Callable<T>> tasks) throws Exception {
+    static <T> List<T> together(List<Callable<T>> tasks) throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             List<T> results = new ArrayList<>();
@@ -388,7 +339,7 @@ class CarelessClientsTest {
         return connections.get(connections.size() - 1);
     }
 
-    private static byte[] body(int number, int bytes) {
+    static byte[] body(int number, int bytes) {
         byte[] body = new byte[bytes];
         new Random(number).nextBytes(body);
         body[0] = (byte) number;
