@@ -38,16 +38,18 @@ public final class NodeMemory extends ExtensionId<MemoryBudget> {
 
     @Override
     public MemoryBudget createExtension(ActorSystem<?> system) {
+        RunningClock clock = new RunningClock(System::nanoTime, UPKEEP_INTERVAL.multipliedBy(2));
         MemoryBudget budget = new MemoryBudget(
                 limits(system.settings().config().getConfig("akkord.memory")),
                 system.executionContext(),
-                System::nanoTime,
+                clock::nanos,
                 system.settings()
                         .setup()
                         .get(StateSetup.class)
                         .map(setup -> setup.state)
                         .orElseGet(() -> StateBudget.from(system.settings().config())));
         Runnable upkeep = () -> {
+            clock.tick();
             budget.shareHeapWithState();
             budget.evictStalled();
         };

@@ -24,6 +24,7 @@ final class IncomingFrame {
     private @Nullable MemoryAccount account;
     private long expectedBytes;
     private boolean isGranted;
+    private boolean hasArrived;
     private boolean isClosed;
 
     IncomingFrame(MemoryBudget budget, Executor eventLoop, Consumer<Boolean> setWaiting, Runnable onEvicted) {
@@ -34,6 +35,7 @@ final class IncomingFrame {
     }
 
     void expect(long bytes) {
+        hasArrived = false;
         long counted = bytes <= UNCOUNTED_BYTES_MAX ? 0 : bytes;
         if (counted == expectedBytes && account != null && isGranted) account.awaitClient();
         if (counted == expectedBytes || isClosed) return;
@@ -53,7 +55,7 @@ final class IncomingFrame {
     private void granted(MemoryAccount own) {
         if (!own.equals(account)) return;
         isGranted = true;
-        own.awaitClient();
+        if (!hasArrived) own.awaitClient();
         setWaiting.accept(false);
     }
 
@@ -65,6 +67,7 @@ final class IncomingFrame {
 
     /** The frame is complete and waits for the node, so its client is not stalling. */
     void arrived() {
+        hasArrived = true;
         if (account != null && isGranted) account.clientTransferred(0);
     }
 

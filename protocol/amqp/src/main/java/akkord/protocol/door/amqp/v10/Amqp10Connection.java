@@ -227,6 +227,7 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
                     Math.max(input.expectedBytes(), memory.receiving().reservation()));
         else if (postponed == null) connection.holdFrame(channel.isWritable());
         connection.setPaused(this, !needsInput);
+        memory.receiving().setPausedByNode(connection.isPausedByNode());
         memory.state().release(parkedBytes);
         parkedBytes = needsInput ? 0 : input.bufferedBytes();
         memory.state().addOrRefuse(parkedBytes);

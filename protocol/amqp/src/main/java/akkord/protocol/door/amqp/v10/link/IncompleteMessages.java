@@ -46,7 +46,13 @@ public final class IncompleteMessages {
         if (bytes > SMALL_BYTES_MAX
                 || 4 * budget.held(Pool.DOOR_CONNECTIONS) > budget.limits().max(Pool.DOOR_CONNECTIONS))
             reservation = messageBytesMax;
-        if (reservation == 0) account.awaitClient();
+    }
+
+    /** A client can only stall while the node reads its socket. With a reservation, the connection watches for that itself. */
+    public void setPausedByNode(boolean isPaused) {
+        if (bytes == 0 || reservation > 0) return;
+        if (isPaused) account.clientTransferred(0);
+        else account.awaitClient();
     }
 
     void release(long fewer) {
