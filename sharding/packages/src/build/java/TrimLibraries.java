@@ -22,8 +22,7 @@ public final class TrimLibraries {
             Pattern.compile("(?i)\\.(dll|dylib|jnilib)$|/(aix|freebsd|sunos|win32|android-[^/]*)/.*\\.(so|a)$");
 
     /** These classes are large in the archive of classes, and a node loads few of them, each at its first use. */
-    private static final Pattern RARELY_LOADED =
-            Pattern.compile("akkord/protocol/grpc/\\S*\\$Builder|org/apache/kafka/clients/");
+    private static final Pattern RARELY_LOADED = Pattern.compile("org/apache/kafka/clients/");
 
     private TrimLibraries() {}
 

@@ -4,7 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
-import java.util.regex.Pattern;
 
 /**
  * Loads the classes of the node without initializing them. A single node uses only some of them. The others
@@ -18,8 +17,8 @@ final class OwnClasses {
 
     private static final String CLASS_SUFFIX = ".class";
 
-    /** The whole archive of classes is resident in every node. These generated classes are large, and a node uses few of them. */
-    private static final Pattern RARELY_USED = Pattern.compile("akkord/protocol/grpc/(engine/.*|.*\\$Builder)");
+    /** The whole archive is resident in every node, so it gets only those of these large classes that the rehearsal uses. */
+    private static final String GENERATED_PREFIX = "akkord/protocol/grpc/";
 
     private OwnClasses() {}
 
@@ -42,7 +41,7 @@ final class OwnClasses {
                 String path = entry.getName();
                 if (!path.endsWith(CLASS_SUFFIX) || path.endsWith("-info.class")) continue;
                 String name = path.substring(0, path.length() - CLASS_SUFFIX.length());
-                if (RARELY_USED.matcher(name).matches()) continue;
+                if (name.startsWith(GENERATED_PREFIX)) continue;
                 Class.forName(name.replace('/', '.'), false, OwnClasses.class.getClassLoader());
                 count++;
             }
