@@ -96,7 +96,7 @@ public final class PlacedLog {
 
     /** Completes when nothing can be written any more until the node restarts: a flush, or the whole folder, has failed. */
     public CompletionStage<IOException> failure() {
-        return failure.minimalCompletionStage();
+        return failure;
     }
 
     public void updateSettings(TopicSettings newSettings) {

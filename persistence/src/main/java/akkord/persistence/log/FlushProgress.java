@@ -36,7 +36,7 @@ final class FlushProgress {
 
     /** Completes with the cause when a flush fails. The log then accepts no more writes. */
     CompletionStage<IOException> failure() {
-        return failure.minimalCompletionStage();
+        return failure;
     }
 
     void check() throws IOException {

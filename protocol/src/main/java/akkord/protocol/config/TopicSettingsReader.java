@@ -1,10 +1,15 @@
 package akkord.protocol.config;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import java.util.List;
 import java.util.Map;
 
 /** Reads {@link TopicSettings} out of a topic's overrides and a node's defaults. */
 final class TopicSettingsReader {
+
+    /** Most topics have equal settings, and each replica keeps them. */
+    private static final Interner<TopicSettings> SHARED = Interners.newWeakInterner();
 
     private final Map<String, String> overrides;
     private final BrokerSettings node;
@@ -16,7 +21,7 @@ final class TopicSettingsReader {
 
     TopicSettings read() {
         TopicCompression compression = TopicCompression.of(text("compression.type"));
-        return new TopicSettings(
+        return SHARED.intern(new TopicSettings(
                 integer("segment.bytes"),
                 number("segment.ms"),
                 number("segment.jitter.ms"),
@@ -40,7 +45,7 @@ final class TopicSettingsReader {
                 flag("preallocate"),
                 compaction(),
                 tiering(),
-                overrides.containsKey(TopicSettings.QUEUE_KEY));
+                overrides.containsKey(TopicSettings.QUEUE_KEY)));
     }
 
     /** A mirrored topic has no retention of its own: its log start follows the source's. */

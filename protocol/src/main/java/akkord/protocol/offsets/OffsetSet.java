@@ -3,7 +3,9 @@ package akkord.protocol.offsets;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
@@ -18,8 +20,8 @@ public final class OffsetSet {
     /** Replaces the length of a page in which all bits are set. */
     private static final int FULL = -1;
 
-    /** By page number. No page is empty. */
-    private final TreeMap<Long, BitSet> pages = new TreeMap<>();
+    /** By page number. No page is empty. Most sets of a queue never get an offset, and share one empty map. */
+    private NavigableMap<Long, BitSet> pages = Collections.emptyNavigableMap();
 
     private long size;
 
@@ -159,12 +161,17 @@ public final class OffsetSet {
     }
 
     private void put(long number, BitSet page) {
-        pages.put(number, page);
+        writablePages().put(number, page);
         size += page.cardinality();
     }
 
     private BitSet page(long number) {
-        return pages.computeIfAbsent(number, absent -> new BitSet());
+        return writablePages().computeIfAbsent(number, absent -> new BitSet());
+    }
+
+    private Map<Long, BitSet> writablePages() {
+        if (!(pages instanceof TreeMap)) pages = new TreeMap<>();
+        return pages;
     }
 
     private static int bit(long offset) {

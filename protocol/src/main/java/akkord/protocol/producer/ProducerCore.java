@@ -56,7 +56,7 @@ public final class ProducerCore<P> {
 
     private final long pauseMillis;
     /** Requests without a final result, oldest first. The numbered ones come first, and are all of the current epoch. */
-    private final Deque<Request<P>> queue = new ArrayDeque<>();
+    private final Deque<Request<P>> queue = new ArrayDeque<>(0);
 
     private List<ProducerEffect<P>> effects = new ArrayList<>();
     private short epoch;

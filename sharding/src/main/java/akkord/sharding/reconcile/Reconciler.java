@@ -225,6 +225,6 @@ final class Reconciler {
         if (config.isEmpty()) return defaults;
         Map<String, String> all = new HashMap<>(defaults);
         all.putAll(config);
-        return all;
+        return Map.copyOf(all);
     }
 }
