@@ -118,7 +118,11 @@ public final class PlainBatchBuilder {
             @Nullable ByteString value,
             List<RecordHeader> headers) {
         long body = 1 + timestampBytes + offsetBytes + bytes(key) + bytes(value) + Varint.size(headers.size());
-        for (RecordHeader header : headers) body += bytes(header.name()) + bytes(header.value());
+        // Lists of many classes pass here, so the compiler could not remove an iterator.
+        for (int at = headers.size() - 1; at >= 0; at--) {
+            RecordHeader header = headers.get(at);
+            body += bytes(header.name()) + bytes(header.value());
+        }
         return body;
     }
 

@@ -18,6 +18,19 @@ public final class Stages {
 
     private Stages() {}
 
+    /** As {@code thenCompose}, but returns the step's own stage if {@code first} has succeeded already, which saves relaying its result. */
+    public static <T, R> CompletionStage<R> then(
+            CompletionStage<T> first, Function<? super T, CompletionStage<R>> step) {
+        CompletableFuture<T> future = first.toCompletableFuture();
+        if (!future.isDone()) return future.thenCompose(step);
+        try {
+            return step.apply(future.join());
+        } catch (Throwable failure) {
+            return CompletableFuture.failedFuture(
+                    failure instanceof CompletionException ? failure : new CompletionException(failure));
+        }
+    }
+
     /** Returns a stage that completes on {@code executor} after the pause. */
     public static CompletableFuture<Void> after(Duration pause, Executor executor) {
         return CompletableFuture.runAsync(

@@ -11,6 +11,7 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.services.access.Login;
+import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -18,9 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives a node's {@link Space}, which is built at its first use. Any thread. */
 public final class SpaceAccess {
+    private record Answer(WeakReference<MetadataImage> image, boolean isJoined) {}
+
     private final MetadataCache metadata;
     private final boolean isJoinedByDefault;
     private final Supplier<Space> space;
+
+    /** Each publish asks several times. */
+    private volatile @Nullable Answer last;
 
     /** @param space returns the same object each time */
     public SpaceAccess(MetadataCache metadata, BrokerSettings file, Supplier<Space> space) {
@@ -30,7 +36,13 @@ public final class SpaceAccess {
     }
 
     public boolean isJoined() {
-        return isJoined(metadata.image());
+        MetadataImage image = metadata.image();
+        Answer answer = last;
+        if (answer == null || !answer.image.refersTo(image)) {
+            answer = new Answer(new WeakReference<>(image), isJoined(image));
+            last = answer;
+        }
+        return answer.isJoined;
     }
 
     /** Reads the level and the setting from one image, because an upgrade changes both at once. */

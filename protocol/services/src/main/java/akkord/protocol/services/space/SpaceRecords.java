@@ -24,6 +24,8 @@ public final class SpaceRecords {
 
     /** Turns a routing key into an MQTT topic, or back. */
     public static String swapSeparators(String name) {
+        if (name.indexOf('/') < 0) return name.replace('.', '/');
+        if (name.indexOf('.') < 0) return name.replace('/', '.');
         char[] swapped = name.toCharArray();
         for (int at = 0; at < swapped.length; at++) {
             if (swapped[at] == '.') swapped[at] = '/';

@@ -26,7 +26,7 @@ final class CopyPacer {
     }
 
     private static final class Message {
-        final long copyBytes;
+        final QueueMessage content;
         final Supplier<List<Copy>> route;
         final List<CompletableFuture<Routed>> started = new ArrayList<>(1);
         final CompletableFuture<List<CompletableFuture<Routed>>> allStarted = new CompletableFuture<>();
@@ -34,9 +34,13 @@ final class CopyPacer {
         @Nullable
         List<Copy> copies;
 
-        Message(QueueMessage message, Supplier<List<Copy>> route) {
-            copyBytes = 2 * message.record().heapBytes();
+        Message(QueueMessage content, Supplier<List<Copy>> route) {
+            this.content = content;
             this.route = route;
+        }
+
+        long copyBytes() {
+            return 2 * content.record().heapBytes();
         }
     }
 
@@ -81,7 +85,7 @@ final class CopyPacer {
     private synchronized @Nullable Message nextWithRoom() {
         Message next = waiting.peek();
         isStarting = next != null
-                && (inFlightBytes == 0 || inFlightBytes + 2 * next.copyBytes <= memory.available(Pool.IN_FLIGHT));
+                && (inFlightBytes == 0 || inFlightBytes + 2 * next.copyBytes() <= memory.available(Pool.IN_FLIGHT));
         return isStarting ? next : null;
     }
 
@@ -96,7 +100,7 @@ final class CopyPacer {
         if (copies.isEmpty()) return true;
         CompletableFuture<Routed> result = copies.get(message.started.size()).start();
         message.started.add(result);
-        if (copies.size() > 1) countUntilDone(message.copyBytes, result);
+        if (copies.size() > 1) countUntilDone(message.copyBytes(), result);
         return message.started.size() == copies.size();
     }
 

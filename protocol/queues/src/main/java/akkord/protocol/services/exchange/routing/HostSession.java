@@ -26,6 +26,7 @@ import akkord.protocol.services.queue.guard.GuardedQueues;
 import akkord.protocol.services.queue.guard.QueueGuard;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import akkord.protocol.services.space.Space;
+import akkord.protocol.time.Stages;
 import com.google.common.base.Suppliers;
 import java.util.List;
 import java.util.Optional;
@@ -241,8 +242,7 @@ final class HostSession implements VirtualHost {
 
     CompletionStage<Routed> store(
             String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
-        return pacer.add(message, () -> route(exchange, message, moreKeys, skips))
-                .thenCompose(MessageRouting::all);
+        return Stages.then(pacer.add(message, () -> route(exchange, message, moreKeys, skips)), MessageRouting::all);
     }
 
     private List<CopyPacer.Copy> route(

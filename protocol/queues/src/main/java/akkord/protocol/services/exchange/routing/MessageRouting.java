@@ -37,6 +37,7 @@ import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import akkord.protocol.services.space.Space;
+import akkord.protocol.time.Stages;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -54,6 +55,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,18 +132,17 @@ final class MessageRouting {
         return route(host, exchange, sent, moreKeys, skips, (to, message) -> {
             CompletionStage<Void> written = append(host, to, message, moreKeys);
             return to.endpoint().kind() == Endpoint.Kind.TOPIC
-                    ? written.exceptionallyCompose(MessageRouting::notAsFull)
+                    ? written.exceptionallyCompose(failure -> failedFuture(notAsFull(failure)))
                     : written;
         });
     }
 
     /** A mirrored topic refuses with the code of a full queue, at which a publisher without confirms would lose messages silently. */
-    private static CompletionStage<Void> notAsFull(Throwable failure) {
+    private static Throwable notAsFull(Throwable failure) {
         BrokerFailure why = BrokerFailure.of(failure);
-        return failedFuture(
-                why.kind() == BrokerFailure.Kind.FULL
-                        ? new RefusedException(ErrorCode.INVALID_CONFIG, why.message())
-                        : failure);
+        return why.kind() == BrokerFailure.Kind.FULL
+                ? new RefusedException(ErrorCode.INVALID_CONFIG, why.message())
+                : failure;
     }
 
     /**
@@ -219,24 +220,27 @@ final class MessageRouting {
     private CompletableFuture<Routed> appendToSpace(QueueMessage message, Predicate<Endpoint> skips) {
         Space space = context.space().get();
         return spaceWrites
-                .<Void>after(awaitWritable(space, message.record()), () -> {
-                    Space.Placed placed = space.place(message.record());
-                    TopicPartition to = placed.partition();
-                    Endpoint topic = Endpoint.topic(to.topic());
-                    if (skips.test(topic)) return completedFuture(null);
-                    return forwarded
-                            .write(
-                                    message.copyId(),
-                                    new Destination(topic, null),
-                                    () -> appendToTopic(
-                                            to.topic(),
-                                            OptionalInt.of(to.partition()),
-                                            QueueMessage.of(placed.record()).asCopy(message.copyId())))
-                            .thenCompose(stored -> space.confirmable(to.topic()));
+                .after(awaitWritable(space, message.record()), () -> placeAndAppend(space, message, skips))
+                .handle((stored, failure) -> {
+                    if (failure == null) return Routed.UNROUTABLE;
+                    throw new CompletionException(
+                            Stages.cause(message.copyId() == null ? notAsFull(failure) : failure));
                 })
-                .exceptionallyCompose(failure -> message.copyId() == null ? notAsFull(failure) : failedFuture(failure))
-                .thenApply(stored -> Routed.UNROUTABLE)
                 .toCompletableFuture();
+    }
+
+    private CompletionStage<Void> placeAndAppend(Space space, QueueMessage message, Predicate<Endpoint> skips) {
+        Space.Placed placed = space.place(message.record());
+        TopicPartition to = placed.partition();
+        Endpoint topic = Endpoint.topic(to.topic());
+        if (skips.test(topic)) return completedFuture(null);
+        return forwarded
+                .write(
+                        message.copyId(),
+                        new Destination(topic, null),
+                        () -> appendToTopic(
+                                to.topic(), OptionalInt.of(to.partition()), placed.record(), message.copyId()))
+                .thenCompose(stored -> space.confirmable(to.topic()));
     }
 
     /** Counts the record in the memory budget while it waits. */
@@ -251,7 +255,7 @@ final class MessageRouting {
     /** Writes a message of the default exchange whose routing key names a stream. */
     CompletableFuture<Routed> appendToStream(String topic, QueueMessage message) {
         return outcome(appendToTopic(topic, OptionalInt.empty(), withExchange(message, Exchange.DEFAULT))
-                .exceptionallyCompose(MessageRouting::notAsFull));
+                .exceptionallyCompose(failure -> failedFuture(notAsFull(failure))));
     }
 
     /** Writes the space's messages to one destination. After a failure the caller repeats them all. */
@@ -386,14 +390,18 @@ final class MessageRouting {
 
     /** @param partition if empty, the topic's routing rule or the routing key decides */
     private CompletionStage<Void> appendToTopic(String name, OptionalInt partition, QueueMessage message) {
-        LogRecord record = message.record().withoutHeader(CopyId.HEADER_NAME);
-        CopyId id = message.copyId();
-        if (id != null && message.body().isEmpty() && record.headers().contains(TOMBSTONE))
+        return appendToTopic(name, partition, message.record(), message.copyId());
+    }
+
+    private CompletionStage<Void> appendToTopic(
+            String name, OptionalInt partition, LogRecord sent, @Nullable CopyId id) {
+        LogRecord record = sent.withoutHeader(CopyId.HEADER_NAME);
+        if (id == null) return appendToTopic(topics, name, partition, record);
+        if (record.valueOrEmpty().isEmpty() && record.headers().contains(TOMBSTONE))
             record = new LogRecord(record.key(), null, record.headers()).withoutHeader(TOMBSTONE.name());
         MetadataImage image = context.metadata().image();
         TopicImage topic = image.topic(name).orElse(null);
-        if (id == null || topic == null || !image.allows(Feature.QUEUE_COPIES))
-            return appendToTopic(topics, name, partition, record);
+        if (topic == null || !image.allows(Feature.QUEUE_COPIES)) return appendToTopic(topics, name, partition, record);
         // A source's copies stay in one partition, and so in order, when another node takes over.
         OptionalInt chosen = partition.isPresent()
                 ? OptionalInt.of(

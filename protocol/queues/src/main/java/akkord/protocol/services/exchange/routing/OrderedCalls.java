@@ -2,6 +2,7 @@ package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.time.Stages;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -13,7 +14,7 @@ final class OrderedCalls {
 
     /** Makes the call inside this one if nothing waits. Fails without making it if {@code ready} fails. Never throws. */
     <T> CompletionStage<T> after(CompletableFuture<?> ready, Supplier<CompletionStage<T>> call) {
-        if (last.isDone() && ready.isDone()) return ready.thenCompose(done -> call.get());
+        if (last.isDone() && ready.isDone()) return Stages.then(ready, done -> call.get());
         CompletableFuture<Void> unlocked = new CompletableFuture<>();
         CompletableFuture<CompletionStage<T>> made;
         synchronized (this) {

@@ -119,10 +119,9 @@ public final class HeaderMapping {
 
     /** Gives the properties of a message from AMQP the names and forms of RabbitMQ's dialect. */
     private static void showAmqpProperties(Map<String, String> headers) {
-        Map.of("priority", MessageHeaders.PRIORITY, "expiration", MessageHeaders.TTL)
-                .forEach((alias, own) -> {
-                    if (headers.containsKey(own)) headers.putIfAbsent(alias, headers.get(own));
-                });
+        if (headers.containsKey(MessageHeaders.PRIORITY))
+            headers.putIfAbsent("priority", headers.get(MessageHeaders.PRIORITY));
+        if (headers.containsKey(MessageHeaders.TTL)) headers.putIfAbsent("expiration", headers.get(MessageHeaders.TTL));
         headers.computeIfPresent(
                 MessageHeaders.REPLY_TO, (name, to) -> to.startsWith("amq.gen-") ? Destination.REPLY_QUEUE + to : to);
     }

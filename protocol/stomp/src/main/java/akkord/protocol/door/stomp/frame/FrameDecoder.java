@@ -128,6 +128,7 @@ public final class FrameDecoder {
     /** True once the blank line after the headers has been read. */
     private boolean readHead() {
         while (start + scanned < end) {
+            if (command != null) skipText();
             byte next = buffer[start + scanned++];
             if (scanned > limits.headBytesMax())
                 throw StompException.tooLarge("a frame's headers have more than " + limits.headBytesMax()
@@ -137,6 +138,13 @@ public final class FrameDecoder {
             else if (next == '\n' && !readHeader()) return true;
         }
         return false;
+    }
+
+    /** Stops at a line's end, at a NUL, or at the last byte. */
+    private void skipText() {
+        int at = start + scanned;
+        while (at < end - 1 && buffer[at] != '\n' && buffer[at] != 0) at++;
+        scanned = at - start;
     }
 
     private void readCommand() {
