@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -88,6 +89,20 @@ class MqttLimitsTest {
         }
     }
 
+    /** The publishers fill the budget while they wait for the node to read the messages that it has retained before theirs. */
+    @Test
+    void publishersThatFillTheMemoryDoNotStopTheNodesOwnReads(@TempDir Path folder) throws Exception {
+        try (RunningNode node = RunningNode.start(
+                folder.resolve("node"),
+                "--mqtt-port=" + port,
+                "-Dakkord.mqtt.retained-size-max=8MiB",
+                "-Dakkord.memory.heap-size-max=24MiB",
+                "-Dakkord.memory.stalled-after=120s")) {
+            assertThat(publishAtOnce()).containsOnly(0, QUOTA_EXCEEDED);
+            assertThat(node.logTail()).doesNotContain(" ERROR ");
+        }
+    }
+
     private List<Integer> publishAtOnce() throws Exception {
         byte[] payload = new byte[MESSAGE_BYTES];
         List<Callable<Integer>> publishers = new ArrayList<>();
@@ -100,7 +115,8 @@ class MqttLimitsTest {
             publishers.add(() -> {
                 Packet response = socket.write(start).write(payload).response();
                 socket.close();
-                return response.type == Packet.PUBACK ? response.code() : -1;
+                assertThat(response.type).as("%s", response).isEqualTo(Packet.PUBACK);
+                return response.code();
             });
         }
         ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);

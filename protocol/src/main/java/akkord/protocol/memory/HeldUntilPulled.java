@@ -21,9 +21,15 @@ public final class HeldUntilPulled<T> extends GraphStage<FlowShape<T, T>> {
 
     private final Inlet<T> in = Inlet.create("HeldUntilPulled.in");
     private final Outlet<T> out = Outlet.create("HeldUntilPulled.out");
+    private final Pool pool;
     private final ToLongFunction<T> weight;
 
     public HeldUntilPulled(ToLongFunction<T> weight) {
+        this(Pool.IN_FLIGHT, weight);
+    }
+
+    public HeldUntilPulled(Pool pool, ToLongFunction<T> weight) {
+        this.pool = pool;
         this.weight = weight;
     }
 
@@ -62,7 +68,7 @@ public final class HeldUntilPulled<T> extends GraphStage<FlowShape<T, T>> {
         private MemoryAccount account() {
             if (account == null)
                 account =
-                        NodeMemory.of(Adapter.toTyped(materializer().system())).open(Pool.IN_FLIGHT);
+                        NodeMemory.of(Adapter.toTyped(materializer().system())).open(pool);
             return account;
         }
 

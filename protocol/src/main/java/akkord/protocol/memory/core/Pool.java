@@ -24,6 +24,8 @@ public enum Pool {
     QUEUE_MESSAGES(Area.HEAP, 4),
     /** Decoded requests, fetched records, query results and unsent responses. */
     IN_FLIGHT(Area.HEAP, 16),
+    /** Records that this or another node reads for itself. Publishers that hold {@link #IN_FLIGHT} may wait for these reads. */
+    OWN_READS(Area.HEAP, 4),
     /** Records that were read ahead for HTTP's streams, sockets and consumers. */
     HTTP_RECORDS(Area.HEAP, 4),
     /** Records that the shared reader holds for subscribers. Never waits: slow subscribers fall back to the log. */

@@ -3,6 +3,7 @@ package akkord.protocol.services.access;
 import akkord.protocol.security.Caller;
 import com.google.common.hash.HashCode;
 import io.grpc.Status;
+import java.net.InetAddress;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -15,6 +16,9 @@ import java.util.function.BooleanSupplier;
 public record Login(Caller caller, String clientId, BooleanSupplier holds, HashCode fingerprint) {
 
     private static final HashCode NO_SECRET = HashCode.fromInt(0);
+
+    /** The login of the node's calls for itself. */
+    public static final Login OWN = permanent(Caller.node(InetAddress.getLoopbackAddress()), "");
 
     /** A login without a password or token. It never expires. */
     public static Login permanent(Caller caller, String clientId) {
@@ -29,6 +33,12 @@ public record Login(Caller caller, String clientId, BooleanSupplier holds, HashC
     /** Whether the login has no password or token, and so cannot expire. */
     public boolean isPermanent() {
         return fingerprint.equals(NO_SECRET);
+    }
+
+    /** Whether this is {@link #OWN}. Another node, which calls for its clients, may have an equal login. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean isOwn() {
+        return this == OWN;
     }
 
     /** Throws UNAUTHENTICATED if the credentials no longer hold. */

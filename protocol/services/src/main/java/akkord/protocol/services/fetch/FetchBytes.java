@@ -29,12 +29,14 @@ public final class FetchBytes {
     private static final int COPIES = 4;
 
     private final MemoryBudget memory;
+    private final Pool pool;
     private final long bytesMax;
     private final int leastBytes;
     private long held;
 
-    FetchBytes(long bytesMax, int leastBytes, MemoryBudget memory) {
+    FetchBytes(long bytesMax, int leastBytes, MemoryBudget memory, Pool pool) {
         this.memory = memory;
+        this.pool = pool;
         this.bytesMax = bytesMax;
         this.leastBytes = leastBytes;
     }
@@ -64,8 +66,8 @@ public final class FetchBytes {
     }
 
     /** At most {@code asked}, and so few that the read takes half of what the budget has left. */
-    static int affordable(MemoryBudget memory, int asked, int leastBytes) {
-        return (int) Math.min(asked, Math.max(leastBytes, memory.available(Pool.IN_FLIGHT) / 2 / COPIES));
+    static int affordable(MemoryBudget memory, Pool pool, int asked, int leastBytes) {
+        return (int) Math.min(asked, Math.max(leastBytes, memory.available(pool) / 2 / COPIES));
     }
 
     /** A share for one call, which holds at most one response. */
@@ -104,7 +106,7 @@ public final class FetchBytes {
     /** One call's share, released when the call ends. */
     final class Share {
 
-        private final MemoryAccount account = memory.open(Pool.IN_FLIGHT);
+        private final MemoryAccount account = memory.open(pool);
         private int mine;
         private boolean ended;
         private boolean isReading;
@@ -116,7 +118,7 @@ public final class FetchBytes {
          * @param knownBytes the memory that an earlier attempt of this read needed, or 0
          */
         CompletionStage<Integer> reserve(int asked, long knownBytes) {
-            int granted = take(affordable(memory, asked, leastBytes));
+            int granted = take(affordable(memory, pool, asked, leastBytes));
             reservedBytes = Math.max(knownBytes, (long) COPIES * Math.max(granted, BATCH_BYTES / 2));
             return account.reserve(reservedBytes).thenApply(reserved -> granted);
         }

@@ -10,6 +10,7 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.partition.FetchWait;
 import akkord.protocol.services.common.LocalLeaders;
 import java.time.Duration;
@@ -40,12 +41,12 @@ final class FetchReads {
     private final FetchBytes bytes;
     private final ReadTurns turns;
 
-    FetchReads(ActorSystem<?> system, LocalLeaders leaders, FetchSettings settings) {
+    FetchReads(ActorSystem<?> system, LocalLeaders leaders, FetchSettings settings, Pool pool) {
         this.system = system;
         this.settings = settings;
         this.reader = new PartitionReader(leaders, settings.batchDecompressedBytesMax());
         this.files = system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher"));
-        this.bytes = new FetchBytes(settings.inFlightBytesMax(), settings.bytesLeast(), NodeMemory.of(system));
+        this.bytes = new FetchBytes(settings.inFlightBytesMax(), settings.bytesLeast(), NodeMemory.of(system), pool);
         this.turns = new ReadTurns(settings.streamsReadingMax());
     }
 

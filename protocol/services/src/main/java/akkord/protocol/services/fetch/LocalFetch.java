@@ -6,6 +6,7 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.services.common.LocalLeaders;
 import java.util.concurrent.CompletionStage;
 
@@ -16,8 +17,8 @@ final class LocalFetch implements Fetch {
     private final FetchCall once;
     private final FetchStreamCall stream;
 
-    LocalFetch(ActorSystem<?> system, LocalLeaders leaders, FetchSettings settings) {
-        this.reads = new FetchReads(system, leaders, settings);
+    LocalFetch(ActorSystem<?> system, LocalLeaders leaders, FetchSettings settings, Pool pool) {
+        this.reads = new FetchReads(system, leaders, settings, pool);
         this.once = new FetchCall(reads, settings.waitMax());
         this.stream = new FetchStreamCall(reads);
     }

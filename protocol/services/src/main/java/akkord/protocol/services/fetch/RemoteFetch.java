@@ -21,6 +21,7 @@ import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.memory.HeldUntilPulled;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.partition.LocalPartition;
@@ -53,24 +54,30 @@ public final class RemoteFetch implements Fetch {
     private final LocalLeaders led;
     private final FetchSettings settings;
     private final MemoryBudget memory;
+    private final Pool pool;
     private final LocalFetch here;
     private final Function<NodeImage, Fetch> peers;
 
     /** One node's share of a request. @param leader null: this node */
     private record Part(@Nullable NodeImage leader, Fetch node, FetchRequest request) {}
 
-    /** @param peers the fetch service of another node */
+    /**
+     * @param peers the fetch service of another node
+     * @param pool counts the responses
+     */
     public RemoteFetch(
             ActorSystem<?> system,
             Function<NodeImage, Fetch> peers,
             MetadataCache metadata,
             LocalLeaders led,
-            FetchSettings settings) {
+            FetchSettings settings,
+            Pool pool) {
         this.watch = new LeaderWatch(metadata, led, system.executionContext());
         this.led = led;
         this.settings = settings;
         this.memory = NodeMemory.of(system);
-        this.here = new LocalFetch(system, led, settings);
+        this.here = new LocalFetch(system, led, settings, pool);
+        this.pool = pool;
         this.peers = peers;
     }
 
@@ -110,8 +117,8 @@ public final class RemoteFetch implements Fetch {
         if (part.leader() == null) return responses;
         return whileItLeads(
                 part,
-                responses.via(
-                        new HeldUntilPulled<FetchResponse>(response -> RESPONSES_HELD * FetchBytes.weight(response))));
+                responses.via(new HeldUntilPulled<FetchResponse>(
+                        pool, response -> RESPONSES_HELD * FetchBytes.weight(response))));
     }
 
     /** If the leader is replaced before it answers, the request goes to the new leaders with the rest of its wait. */
@@ -323,7 +330,7 @@ public final class RemoteFetch implements Fetch {
         if (!isElsewhere) return share;
         // The leader sizes its response by its own budget, but the response is held here.
         int asked = settings.bytesMax(request.getMaxBytes());
-        int affordable = FetchBytes.affordable(memory, asked, settings.bytesLeast());
+        int affordable = FetchBytes.affordable(memory, pool, asked, settings.bytesLeast());
         return affordable < asked ? share.setMaxBytes(affordable) : share;
     }
 

@@ -7,7 +7,6 @@ import akkord.protocol.grpc.v1.Peers;
 import akkord.protocol.grpc.v1.Relay;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.roster.RecentReads;
-import akkord.protocol.security.Caller;
 import akkord.protocol.security.authentication.AuthenticationException;
 import akkord.protocol.security.authorization.AuditLog;
 import akkord.protocol.security.listener.ListenerSecurity;
@@ -31,7 +30,6 @@ import akkord.protocol.websocket.WebSocketEndpoint;
 import com.google.common.base.Suppliers;
 import io.grpc.Status;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +133,7 @@ public sealed class NodeServices permits OwnServices {
     }
 
     Client ownClient() {
-        return client(Login.permanent(Caller.node(InetAddress.getLoopbackAddress()), ""));
+        return client(Login.OWN);
     }
 
     /** Sets the parts that MQTT's module brings, before any door is prepared. Calls reach the service behind {@link MethodRights}. */

@@ -29,10 +29,12 @@ final class Announcements extends GraphStage<FanInShape2<RelayResponse, RelayReq
 
     private final FanInShape2<RelayResponse, RelayRequest, RelayResponse> shape = new FanInShape2<>("Announcements");
     private final MemoryBudget memory;
+    private final Pool pool;
     private final boolean isSingle;
 
     /** @param isSingle there is one response, after which the caller ends its requests first; see {@link RelayedReads#fetch} */
-    Announcements(MemoryBudget memory, boolean isSingle) {
+    Announcements(MemoryBudget memory, Pool pool, boolean isSingle) {
+        this.pool = pool;
         this.isSingle = isSingle;
         this.memory = memory;
     }
@@ -58,8 +60,7 @@ final class Announcements extends GraphStage<FanInShape2<RelayResponse, RelayReq
 
     private final class Logic extends GraphStageLogic {
         private final AsyncCallback<Throwable> failure = createAsyncCallback(this::failStage);
-        private final MemoryAccount account =
-                memory.open(Pool.IN_FLIGHT, () -> failure.invoke(MemoryAccount.refusal()));
+        private final MemoryAccount account = memory.open(pool, () -> failure.invoke(MemoryAccount.refusal()));
         private long unannouncedBytes;
         private @Nullable RelayResponse held;
         private boolean isReserved;

@@ -38,18 +38,23 @@ public final class LeaderReads {
     }
 
     public Fetch fetch(NodeImage leader) {
-        return isRelayed() ? relayed(leader) : fetches.of(leader);
+        return isRelayed() ? relayed(leader, false) : fetches.of(leader);
+    }
+
+    /** As {@link #fetch}, for the records that this node reads for itself. */
+    public Fetch ownFetch(NodeImage leader) {
+        return isRelayed() ? relayed(leader, true) : fetches.of(leader);
     }
 
     public Query query(NodeImage leader) {
-        return isRelayed() ? relayed(leader) : queries.of(leader);
+        return isRelayed() ? relayed(leader, false) : queries.of(leader);
     }
 
     private boolean isRelayed() {
         return Feature.RELAYED_READS.isAllowedAt(metadata.image().featureLevel());
     }
 
-    private RelayedReads relayed(NodeImage leader) {
-        return new RelayedReads(relays.of(leader), NodeMemory.of(ports.system()), ports.system());
+    private RelayedReads relayed(NodeImage leader, boolean isOwnRead) {
+        return new RelayedReads(relays.of(leader), isOwnRead, NodeMemory.of(ports.system()), ports.system());
     }
 }

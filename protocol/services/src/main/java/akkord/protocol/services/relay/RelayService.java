@@ -24,11 +24,14 @@ import java.util.concurrent.CompletionStage;
 public final class RelayService implements Relay {
 
     private final Fetch fetch;
+    private final Fetch ownFetch;
     private final Query query;
     private final MemoryBudget memory;
 
-    public RelayService(Fetch fetch, Query query, MemoryBudget memory) {
+    /** @param ownFetch serves the fetches that the other node makes for itself */
+    public RelayService(Fetch fetch, Fetch ownFetch, Query query, MemoryBudget memory) {
         this.fetch = fetch;
+        this.ownFetch = ownFetch;
         this.query = query;
         this.memory = memory;
     }
@@ -42,9 +45,10 @@ public final class RelayService implements Relay {
     }
 
     private Source<RelayResponse, NotUsed> responses(RelayRequest request) {
+        Fetch reads = request.getOwnRead() ? ownFetch : fetch;
         return switch (request.getStepCase()) {
-            case FETCH -> once(request.getFetch()).map(RelayService::fetched);
-            case FETCH_STREAM -> fetch.fetchStream(request.getFetchStream()).map(RelayService::fetched);
+            case FETCH -> once(reads, request.getFetch(), pool(request)).map(RelayService::fetched);
+            case FETCH_STREAM -> reads.fetchStream(request.getFetchStream()).map(RelayService::fetched);
             case QUERY ->
                 query.query(request.getQuery())
                         .map(found -> RelayResponse.newBuilder().setFound(found).build());
@@ -54,9 +58,9 @@ public final class RelayService implements Relay {
     }
 
     /** Counts the response until it has reached the stream, whose actor may have many others in its mailbox. */
-    private Source<FetchResponse, NotUsed> once(FetchRequest request) {
-        MemoryAccount account = memory.open(Pool.IN_FLIGHT);
-        CompletionStage<FetchResponse> counted = fetch.fetch(request).thenApply(response -> {
+    private Source<FetchResponse, NotUsed> once(Fetch reads, FetchRequest request, Pool pool) {
+        MemoryAccount account = memory.open(pool);
+        CompletionStage<FetchResponse> counted = reads.fetch(request).thenApply(response -> {
             account.set(FetchBytes.weight(response));
             return response;
         });
@@ -64,6 +68,10 @@ public final class RelayService implements Relay {
             ended.whenComplete((done, failure) -> account.close());
             return ignored;
         });
+    }
+
+    private static Pool pool(RelayRequest request) {
+        return request.getOwnRead() ? Pool.OWN_READS : Pool.IN_FLIGHT;
     }
 
     private static RelayResponse fetched(FetchResponse response) {
@@ -74,7 +82,7 @@ public final class RelayService implements Relay {
         Source<RelayResponse, NotUsed> responses = responses(first);
         return Source.fromGraph(GraphDSL.create(graph -> {
             FanInShape2<RelayResponse, RelayRequest, RelayResponse> stage =
-                    graph.add(new Announcements(memory, first.hasFetch()));
+                    graph.add(new Announcements(memory, pool(first), first.hasFetch()));
             graph.from(graph.add(responses)).toInlet(stage.in0());
             graph.from(graph.add(reservations)).toInlet(stage.in1());
             return SourceShape.of(stage.out());

@@ -40,11 +40,14 @@ public final class RelayedReads implements Fetch, Query {
                     .to(Sink.ignore());
 
     private final Relay leader;
+    private final boolean isOwnRead;
     private final MemoryBudget memory;
     private final ActorSystem<?> system;
 
-    public RelayedReads(Relay leader, MemoryBudget memory, ActorSystem<?> system) {
+    /** @param isOwnRead whether this node fetches for itself, and not for a client */
+    public RelayedReads(Relay leader, boolean isOwnRead, MemoryBudget memory, ActorSystem<?> system) {
         this.leader = leader;
+        this.isOwnRead = isOwnRead;
         this.memory = memory;
         this.system = system;
     }
@@ -55,7 +58,10 @@ public final class RelayedReads implements Fetch, Query {
      */
     @Override
     public CompletionStage<FetchResponse> fetch(FetchRequest request) {
-        return read(RelayRequest.newBuilder().setFetch(request).build())
+        return read(RelayRequest.newBuilder()
+                        .setFetch(request)
+                        .setOwnRead(isOwnRead)
+                        .build())
                 .map(RelayResponse::getFetched)
                 .runWith(FIRST_WITHOUT_CANCEL, system)
                 .thenApply(response -> response.orElseThrow(() -> new RefusedException(
@@ -64,7 +70,11 @@ public final class RelayedReads implements Fetch, Query {
 
     @Override
     public Source<FetchResponse, NotUsed> fetchStream(FetchRequest request) {
-        return read(RelayRequest.newBuilder().setFetchStream(request).build()).map(RelayResponse::getFetched);
+        return read(RelayRequest.newBuilder()
+                        .setFetchStream(request)
+                        .setOwnRead(isOwnRead)
+                        .build())
+                .map(RelayResponse::getFetched);
     }
 
     @Override

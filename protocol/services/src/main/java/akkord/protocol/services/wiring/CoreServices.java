@@ -118,7 +118,7 @@ public final class CoreServices implements ServiceModule {
         List<ServiceModule> all =
                 Stream.concat(Stream.of(this, queues), Stream.of(others)).toList();
         Clients clients = new Clients(system, queues::queues, queues);
-        return new OwnServices(system, context, all, parts.guards, clients, parts.produce, parts.fetch);
+        return new OwnServices(system, context, all, parts.guards, clients, parts.produce, parts.ownFetch);
     }
 
     @Override
@@ -133,7 +133,10 @@ public final class CoreServices implements ServiceModule {
         return List.of(
                 new Service<>(Producer.name, Producer.class, producer),
                 new Service<>(Batches.name, Batches.class, batches),
-                new Service<>(Fetch.name, Fetch.class, new DecodedFetch(fetch)),
+                Service.<Fetch>perCaller(
+                        Fetch.name,
+                        Fetch.class,
+                        client -> new DecodedFetch(client.login().isOwn() ? parts.ownFetch : fetch)),
                 new Service<>(Payloads.name, Payloads.class, new PayloadsService(context.payloads(system))),
                 Service.<Query>perCaller(Query.name, Query.class, client -> query.of(client.caller())),
                 new Service<>(Topics.name, Topics.class, topics(context.forTopics(parts.settings), parts.creation)),
@@ -156,6 +159,7 @@ public final class CoreServices implements ServiceModule {
                         Relay.class,
                         new RelayService(
                                 fetch,
+                                parts.ownFetch,
                                 query.of(Caller.node(InetAddress.getLoopbackAddress())),
                                 NodeMemory.of(system))));
     }

@@ -5,6 +5,7 @@ import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.common.TopicConfigs;
@@ -35,6 +36,9 @@ public final class ServiceParts {
     /** The services of all modules, for a service that calls others. Not available until all modules are built. */
     public final Supplier<OwnServices> collected;
 
+    /** The node's reads for itself. They never wait for the memory of clients, because those may be waiting for these reads. */
+    final RemoteFetch ownFetch;
+
     final ServiceSettings settings;
     final LeaderReads leaders;
     final ProduceContext writing;
@@ -46,7 +50,10 @@ public final class ServiceParts {
         settings = ServiceSettings.from(system.settings().config());
         creation = new TopicCreation(system, context.forTopics(settings));
         leaders = new LeaderReads(context.peers(system), context.metadata());
-        fetch = new RemoteFetch(system, leaders::fetch, context.metadata(), context.leaders(), settings.fetch());
+        fetch = new RemoteFetch(
+                system, leaders::fetch, context.metadata(), context.leaders(), settings.fetch(), Pool.IN_FLIGHT);
+        ownFetch = new RemoteFetch(
+                system, leaders::ownFetch, context.metadata(), context.leaders(), settings.fetch(), Pool.OWN_READS);
         writing = new ProduceContext(
                 context.metadata(),
                 context.leaders(),

@@ -15,12 +15,13 @@ class FetchBytesTest {
 
     private static final int LEAST = 10;
 
-    private final FetchBytes bytes = new FetchBytes(1_000, LEAST, MemoryBudget.unlimited());
+    private final FetchBytes bytes = new FetchBytes(1_000, LEAST, MemoryBudget.unlimited(), Pool.IN_FLIGHT);
 
     @Test
     void theDefaultHeapAdmitsOneFetchOfTheLargestBatchAtATime() {
         MemoryLimits limits = new MemoryLimits(MemoryLimits.ofHeap(320 << 20), 1, 1, 1);
-        FetchBytes fetches = new FetchBytes(1 << 20, 1, new MemoryBudget(limits, Runnable::run, System::nanoTime));
+        FetchBytes fetches =
+                new FetchBytes(1 << 20, 1, new MemoryBudget(limits, Runnable::run, System::nanoTime), Pool.IN_FLIGHT);
         int needed = FetchBytes.ofLargeBatch(1000, 32 << 20);
         FetchBytes.Share first = fetches.share();
         first.extend(needed);
@@ -34,7 +35,7 @@ class FetchBytesTest {
     @Test
     void aCallThatEndsDuringAReadKeepsItsMemoryUntilTheReadIsOver() {
         MemoryBudget memory = MemoryBudget.unlimited();
-        FetchBytes.Share share = new FetchBytes(1_000, LEAST, memory).share();
+        FetchBytes.Share share = new FetchBytes(1_000, LEAST, memory, Pool.IN_FLIGHT).share();
         List<Long> held = new ArrayList<>();
         share.extend(500);
         assertThatThrownBy(() -> share.read(() -> {

@@ -36,6 +36,7 @@ class RelayedReadsTest {
 
     private static final int PATIENCE_SECONDS = 60;
     private static final int LARGE_BYTES = 1 << 20;
+    private static final int OWN_BYTES = 7;
     private static final FetchRequest REQUEST = FetchRequest.getDefaultInstance();
     private static final ActorTestKit KIT = ActorTestKit.create();
 
@@ -69,9 +70,8 @@ class RelayedReadsTest {
         CompletableFuture<FetchResponse> read = new CompletableFuture<>();
         MemoryAccount others = forwarder.open(Pool.RELAYED);
         others.set(forwarder.limits().max(Pool.RELAYED));
-        CompletionStage<FetchResponse> response = over(new RelayService(
-                        serving(() -> read, List.of()), request -> Source.empty(), leader))
-                .fetch(REQUEST);
+        CompletionStage<FetchResponse> response =
+                over(service(serving(() -> read, List.of()))).fetch(REQUEST);
         eventually(() -> assertThat(read.getNumberOfDependents()).isPositive());
 
         read.complete(fetched(LARGE_BYTES));
@@ -86,7 +86,7 @@ class RelayedReadsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, LARGE_BYTES})
     void aFetchIsEndedByBothSidesAndCancelledByNeither(int bytes) throws Exception {
-        Relay service = new RelayService(serving(List.of(fetched(bytes))), request -> Source.empty(), leader);
+        Relay service = service(serving(List.of(fetched(bytes))));
         List<String> ends = new CopyOnWriteArrayList<>();
         Relay watched = requests -> noteEnd(service.read(noteEnd(requests, "requests", ends)), "responses", ends);
 
@@ -97,13 +97,21 @@ class RelayedReadsTest {
     }
 
     @Test
+    void aNodesOwnFetchesDoNotGoThroughThoseOfTheLeadersClients() throws Exception {
+        Fetch waitingForMemory = serving(CompletableFuture::new, List.of());
+        RelayedReads own = new RelayedReads(service(waitingForMemory), true, forwarder, KIT.system());
+
+        assertThat(await(own.fetch(REQUEST))).isEqualTo(fetched(OWN_BYTES));
+        assertThat(await(own.fetchStream(REQUEST).runWith(Sink.seq(), KIT.system())))
+                .containsExactly(fetched(OWN_BYTES));
+    }
+
+    @Test
     void aFetchFailsWithTheLeadersError() {
         RuntimeException error = new IllegalStateException("no such partition");
         Fetch failing = serving(() -> CompletableFuture.failedFuture(error), List.of());
 
-        assertThatThrownBy(() -> await(over(new RelayService(failing, request -> Source.empty(), leader))
-                        .fetch(REQUEST)))
-                .hasRootCause(error);
+        assertThatThrownBy(() -> await(over(service(failing)).fetch(REQUEST))).hasRootCause(error);
     }
 
     @Test
@@ -130,8 +138,8 @@ class RelayedReadsTest {
     void aQueryIsAnnouncedLikeAFetch() throws Exception {
         QueryResponse.Builder found = QueryResponse.newBuilder();
         found.addRecordsBuilder().getRecordBuilder().setValue(ByteString.copyFrom(new byte[LARGE_BYTES]));
-        RelayedReads reads =
-                over(new RelayService(serving(List.of()), request -> Source.single(found.build()), leader));
+        RelayedReads reads = over(new RelayService(
+                serving(List.of()), serving(List.of()), request -> Source.single(found.build()), leader));
 
         assertThat(await(reads.query(QueryRequest.getDefaultInstance()).runWith(Sink.seq(), KIT.system())))
                 .containsExactly(found.build());
@@ -147,7 +155,11 @@ class RelayedReadsTest {
     }
 
     private RelayedReads reads(List<FetchResponse> responses) {
-        return over(new RelayService(serving(responses), request -> Source.empty(), leader));
+        return over(service(serving(responses)));
+    }
+
+    private Relay service(Fetch forClients) {
+        return new RelayService(forClients, serving(List.of(fetched(OWN_BYTES))), request -> Source.empty(), leader);
     }
 
     private RelayedReads over(Relay service) {
@@ -155,7 +167,7 @@ class RelayedReadsTest {
             sent.add(response);
             return response;
         });
-        return new RelayedReads(watched, forwarder, KIT.system());
+        return new RelayedReads(watched, false, forwarder, KIT.system());
     }
 
     private static Fetch serving(List<FetchResponse> responses) {
