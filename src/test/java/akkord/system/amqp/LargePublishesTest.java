@@ -17,12 +17,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -34,10 +36,13 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("amqp")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
 class LargePublishesTest {
 
     private static final int PORT = Ports.free();
     private static final int STOMP_PORT = Ports.free();
+
+    private static final int IDLE_CHANNELS = 45;
 
     private static RunningNode node;
 
@@ -54,6 +59,7 @@ class LargePublishesTest {
                 "-Dakkord.stomp.body-size-max=4m",
                 "-Dakkord.memory.heap-size-max=16m",
                 "-Dakkord.memory.direct-size-max=16m",
+                "-Dakkord.exchanges.alarm-interval=50ms",
                 "-Dakkord.memory.stalled-after=1h");
     }
 
@@ -69,7 +75,9 @@ class LargePublishesTest {
         channel.queueDeclare(name, true, false, false, null);
     }
 
+    /** A connection whose publish hangs cannot be closed. */
     @AfterEach
+    @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void close() throws Exception {
         for (AutoCloseable client : clients) client.close();
         assertThat(node.logTail()).doesNotContain(" ERROR ", "Exception");
@@ -91,6 +99,26 @@ class LargePublishesTest {
         assertThat(together(publishers)).containsOnly(true);
 
         assertThat(channel.queueDelete(name).getMessageCount()).isEqualTo(3 * publishers.size());
+    }
+
+    /** The connections and their waiting messages alone raise the alarm, so it can end only by a publish. */
+    @Test
+    void publishesGoOnDuringTheAlarmThatTheirOwnMessagesHaveRaised() throws Exception {
+        byte[] body = body(0, 500_000);
+        List<Callable<Boolean>> publishers = new ArrayList<>();
+        for (int publisher = 0; publisher < 150; publisher++) {
+            Channel own = connect();
+            for (int idle = 0; idle < IDLE_CHANNELS; idle++) own.getConnection().createChannel();
+            own.confirmSelect();
+            publishers.add(() -> {
+                for (int count = 0; count < 2; count++) own.basicPublish("", name, null, body);
+                return own.waitForConfirms(WITHIN.toMillis());
+            });
+        }
+
+        assertThat(together(publishers)).containsOnly(true);
+
+        assertThat(channel.queueDelete(name).getMessageCount()).isEqualTo(2 * publishers.size());
     }
 
     @Test

@@ -13,6 +13,7 @@ import akkord.protocol.queue.field.MessageFields;
 import akkord.protocol.queue.field.QueueArguments;
 import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.Client;
+import akkord.protocol.services.exchange.Alarm;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.Exchanges;
 import akkord.protocol.services.exchange.Routed;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** A connection to a virtual host, as a door has it, with calls that wait for their result. */
 public final class TestConnection implements Connection, AutoCloseable {
@@ -61,8 +63,8 @@ public final class TestConnection implements Connection, AutoCloseable {
     }
 
     @Override
-    public void blocked(String reason) {
-        blocked.complete(reason);
+    public void setAlarm(@Nullable Alarm alarm) {
+        if (alarm != null) blocked.complete(alarm.reason());
     }
 
     @Override

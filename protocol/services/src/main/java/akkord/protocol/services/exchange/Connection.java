@@ -1,6 +1,7 @@
 package akkord.protocol.services.exchange;
 
 import akkord.protocol.security.Caller;
+import org.jspecify.annotations.Nullable;
 
 /** The door's side of an open {@link VirtualHost}. Called on any thread, and must not block. */
 public interface Connection {
@@ -19,14 +20,12 @@ public interface Connection {
     Facts facts();
 
     /**
-     * The node is short of memory or disk space, so publishes wait or fail. Called once, until {@link #unblocked}; also soon after the
-     * opening, if the node is short then.
+     * The node is short of memory or disk space, so publishes wait or fail. Called at each change; also soon after the opening, if
+     * the node is short then.
      *
-     * @param reason a few words for {@code connection.blocked}
+     * @param alarm null once the node is short of nothing
      */
-    default void blocked(String reason) {}
-
-    default void unblocked() {}
+    default void setAlarm(@Nullable Alarm alarm) {}
 
     /** The virtual host was deleted. The door closes the connection, and then its {@link VirtualHost}. */
     void forceClose(String reason);

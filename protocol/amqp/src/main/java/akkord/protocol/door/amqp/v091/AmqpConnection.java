@@ -25,6 +25,7 @@ import akkord.protocol.net.KeepAlive;
 import akkord.protocol.roster.ClientLabel;
 import akkord.protocol.roster.ClientReport;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.services.exchange.Alarm;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.VirtualHost;
 import io.netty.buffer.ByteBuf;
@@ -71,7 +72,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
     /** Writes the connection's last frame. Set once the connection is ending. */
     private @Nullable Runnable farewell;
 
-    private @Nullable String blockedReason;
+    private @Nullable Alarm alarm;
     private boolean hasAnnouncedBlock;
     private boolean awaitsHandshake;
     private boolean awaitsDeliveryTurn;
@@ -133,13 +134,12 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
     }
 
     @Override
-    public void blocked(String reason) {
-        connection.executor().execute(() -> setBlocked(reason));
-    }
-
-    @Override
-    public void unblocked() {
-        connection.executor().execute(() -> setBlocked(null));
+    public void setAlarm(@Nullable Alarm next) {
+        connection.execute(() -> {
+            alarm = next;
+            window.setBlocked(next == Alarm.DISK);
+            run();
+        });
     }
 
     @Override
@@ -152,14 +152,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
         report.property("heartbeat", tuned.heartbeatSeconds());
         report.property("channel_max", tuned.channelMax());
         report.property("frame_max", tuned.frameBytesMax());
-        if (blockedReason != null) report.blocked();
+        if (alarm != null) report.blocked();
         channels.describe(report);
-    }
-
-    private void setBlocked(@Nullable String reason) {
-        blockedReason = reason;
-        window.setBlocked(reason != null);
-        run();
     }
 
     private void fail(AmqpException error, MethodId cause) {
@@ -189,7 +183,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
         if (hasEnded) return;
         try {
             boolean needsInput = work();
-            if (farewell == null && !socket.isActive() && (needsInput || blockedReason != null)) farewell = () -> {};
+            if (farewell == null && !socket.isActive() && (needsInput || alarm == Alarm.DISK)) farewell = () -> {};
             if (farewell != null && isFinished()) end(farewell);
             else pause(needsInput);
         } catch (RuntimeException | OutOfMemoryError fault) {
@@ -322,11 +316,11 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
         });
     }
 
-    /** Publishes that wait for a blocked node are dropped, since that may take any time. */
+    /** Publishes that wait for disk space are dropped, since that may take any time. */
     private boolean isFinished() {
         if (awaitsHandshake) return false;
         if (channels == null) return true;
-        if (blockedReason != null) channels.abandonWaiting();
+        if (alarm == Alarm.DISK) channels.abandonWaiting();
         return channels.finish();
     }
 
@@ -335,25 +329,25 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
         announceBlock();
         output.flush();
         window.count();
-        if (input.isReadable()) compactInput();
-        else releaseInput();
         // While the connection waits, the reservation of its last large message stays.
         if (needsInput) connection.expectFrame(decoder.expectedBytes());
         long reservedBytes = needsInput ? 0 : connection.holdFrame(output.isWritable());
         connection.setPaused(this, !needsInput);
+        if (input.isReadable()) compactInput();
+        else releaseInput();
         count(input.capacity()
                 + (channels == null ? 0 : channels.heapBytes() - Math.min(reservedBytes, channels.backlogBytes())));
         if (channels == null) return;
         channelCount = channels.size();
         consumerCount = channels.consumers();
-        if (channels.waitsToPublish() && blockedReason == null && window.isEmpty()) pollMemory();
+        if (channels.waitsToPublish() && alarm != Alarm.DISK && window.isEmpty()) pollMemory();
     }
 
     /** As in RabbitMQ, only a connection that publishes is told. */
     private void announceBlock() {
-        String reason = blockedReason;
+        String reason = alarm == null ? null : alarm.reason();
         if (channels == null || !handshake.properties().wantsBlocked()) return;
-        if (reason != null && !hasAnnouncedBlock && channels.waitsToPublish()) {
+        if (reason != null && !hasAnnouncedBlock && (channels.waitsToPublish() || !window.isEmpty())) {
             hasAnnouncedBlock = true;
             output.method(0, MethodId.CONNECTION_BLOCKED, fields -> fields.shortString(reason));
         } else if (reason == null && hasAnnouncedBlock) {
@@ -382,9 +376,13 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
         releaseInput();
     }
 
-    /** A TLS handler may share the buffer. */
+    /** A connection that waits must not keep the buffer of its last large frame. A TLS handler may share the buffer. */
     private void compactInput() {
-        if (input.refCnt() == 1) input.discardSomeReadBytes();
+        if (connection.isPaused() && input.readableBytes() < input.capacity() / 4) {
+            ByteBuf rest = input.copy();
+            input.release();
+            input = rest;
+        } else if (input.refCnt() == 1) input.discardSomeReadBytes();
     }
 
     private void releaseInput() {

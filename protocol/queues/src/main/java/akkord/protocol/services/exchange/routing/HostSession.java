@@ -14,6 +14,7 @@ import akkord.protocol.queue.QueueName;
 import akkord.protocol.roster.ClientReport;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.services.access.Login;
+import akkord.protocol.services.exchange.Alarm;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.Exchanges;
 import akkord.protocol.services.exchange.Routed;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** One connection's access to a virtual host. Any thread. */
 final class HostSession implements VirtualHost {
@@ -55,7 +57,7 @@ final class HostSession implements VirtualHost {
     /** The memory of the open transactions. */
     private final MemoryAccount buffered;
 
-    private volatile boolean isBlocked;
+    private volatile @Nullable Alarm alarm;
 
     HostSession(NodeExchanges broker, Login login, String host, Connection connection) {
         this.broker = broker;
@@ -222,15 +224,14 @@ final class HostSession implements VirtualHost {
     }
 
     boolean isBlocked() {
-        return isBlocked;
+        return alarm != null;
     }
 
-    /** @param reason empty if the node is short of nothing */
-    void setAlarm(String reason) {
-        if (isBlocked != reason.isEmpty()) return;
-        isBlocked = !reason.isEmpty();
-        if (isBlocked) connection.blocked(reason);
-        else connection.unblocked();
+    /** @param next null if the node is short of nothing */
+    void setAlarm(@Nullable Alarm next) {
+        if (alarm == next) return;
+        alarm = next;
+        connection.setAlarm(next);
     }
 
     /** Counts a publish in the metrics and the client's quota. Completes when it is stored and the quota allows more. */

@@ -3,6 +3,7 @@ package akkord.protocol.services.exchange.routing;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.services.exchange.Alarm;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -10,12 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The connections of this node that have a virtual host open. Tells them when the node is short of memory or disk space. Any thread. */
 final class OpenConnections {
-
-    private static final String LOW_MEMORY = "low on memory";
-    private static final String LOW_DISK = "low on disk";
 
     private final ExchangeContext context;
     private final ExchangeSettings settings;
@@ -24,8 +23,8 @@ final class OpenConnections {
     private final Map<String, Set<HostSession>> byHost = new HashMap<>();
     private boolean isChecking;
 
-    /** Empty for none. Written only by the one check in progress. */
-    private volatile String alarm = "";
+    /** Written only by the one check in progress. */
+    private volatile @Nullable Alarm alarm;
 
     OpenConnections(ExchangeContext context, ExchangeSettings settings) {
         this.context = context;
@@ -67,7 +66,7 @@ final class OpenConnections {
 
     private void check() {
         try {
-            alarm = isLowOnDisk() ? LOW_DISK : isLowOnMemory() ? LOW_MEMORY : "";
+            alarm = isLowOnDisk() ? Alarm.DISK : isLowOnMemory() ? Alarm.MEMORY : null;
             for (HostSession session : all()) session.setAlarm(alarm);
         } finally {
             synchronized (this) {
@@ -80,7 +79,7 @@ final class OpenConnections {
     /** The alarm ends only when an eighth of the memory is free again, so that it does not flap. */
     private boolean isLowOnMemory() {
         MemoryBudget memory = context.memory();
-        long freeBytesMin = alarm.equals(LOW_MEMORY) ? memory.limits().max(Pool.IN_FLIGHT) / 8 : 1;
+        long freeBytesMin = alarm == Alarm.MEMORY ? memory.limits().max(Pool.IN_FLIGHT) / 8 : 1;
         return memory.available(Pool.IN_FLIGHT) < freeBytesMin;
     }
 
