@@ -68,6 +68,16 @@ public final class MemoryBudget implements Extension {
         return ledger.available(pool) > 0;
     }
 
+    /** Whether requests wait for the pool, or a large one would. As {@link #hasRoom}, it takes no lock. */
+    public boolean isShort(Pool pool) {
+        return ledger.hasWaiters(pool) || !hasRoom(pool);
+    }
+
+    /** Whether half of the pool is {@link #available}, so that it can take bytes that were not reserved. */
+    public boolean hasPlenty(Pool pool) {
+        return available(pool) >= limits.max(pool) / 2;
+    }
+
     /**
      * Whether a client that holds so much of a pool may get more of what it could also wait for, such as unacknowledged messages. It may
      * have half of what the others leave of three quarters of the pool, so the last quarter stays for new clients.

@@ -16,7 +16,6 @@ import akkord.protocol.websocket.WebSocketSession;
 import com.typesafe.config.Config;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -50,9 +49,6 @@ public final class DoorListener {
 
     /** The channel, its pipeline, the door's state, and an incomplete frame that is too small to be counted by itself. */
     private static final long CONNECTION_BYTES = 8 << 10;
-
-    /** Netty's default, which an allocator that the connections share does not get by itself. */
-    private static final int READS_IN_A_ROW_MAX = 16;
 
     private final DoorPort port;
     private final long connectionBytes;
@@ -89,7 +85,9 @@ public final class DoorListener {
         int unsentBytesMax = Math.toIntExact(own.getBytes("unsent-size-max"));
         transport = Transport.of(port.config().getString("akkord.kafka.transport"));
         loops = new DoorLoops(
-                threads > 0 ? threads : Runtime.getRuntime().availableProcessors(), "akkord-" + key(), transport);
+                threads > 0 ? threads : Runtime.getRuntime().availableProcessors(),
+                "akkord-" + key(),
+                transport.handlers(() -> port.memory().hasPlenty(Pool.RECEIVING)));
         unsent = new WriteBufferWaterMark(unsentBytesMax / 2, unsentBytesMax);
         closeTimeout = own.getDuration("close-timeout");
         drainTimeout = own.getDuration("drain-timeout");
@@ -150,9 +148,7 @@ public final class DoorListener {
                 .option(ChannelOption.RECVBUF_ALLOCATOR, listening.acceptPace())
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_IN_A_ROW_MAX))
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadSizes(port.memory()))
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childHandler(new ChannelInitializer<>() {
                     @Override

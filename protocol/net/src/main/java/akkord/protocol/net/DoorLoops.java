@@ -15,8 +15,8 @@ final class DoorLoops extends MultiThreadIoEventLoopGroup {
     /** A loop reads its sockets again after it has run tasks for this long. With much less, it would accept clients faster than it logs them in. */
     private static final long TASKS_MILLIS_MAX = 50;
 
-    DoorLoops(int threads, String name, Transport transport) {
-        super(threads, new DefaultThreadFactory(name, true), transport.handlers());
+    DoorLoops(int threads, String name, IoHandlerFactory handlers) {
+        super(threads, new DefaultThreadFactory(name, true), handlers);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.util.function.BooleanSupplier;
 
 /** How sockets are served: by Linux's epoll directly where its library is there, by the JDK elsewhere. */
 public enum Transport {
@@ -60,4 +61,14 @@ public enum Transport {
     }
 
     public abstract IoHandlerFactory handlers();
+
+    /**
+     * As {@link #handlers()}, for the sockets of clients.
+     *
+     * @param hasRoom whether the bytes that a client has left behind at its close may be read although its channel is paused
+     */
+    public IoHandlerFactory handlers(BooleanSupplier hasRoom) {
+        IoHandlerFactory own = handlers();
+        return this == EPOLL ? loop -> new BoundedEpoll(own.newHandler(loop), hasRoom) : own;
+    }
 }

@@ -2,7 +2,9 @@ package akkord.protocol.net;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.quota.QuotaLedger;
@@ -11,9 +13,12 @@ import akkord.protocol.security.listener.ListenerSecurity;
 import akkord.protocol.websocket.WebSocketEndpoint;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -26,6 +31,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
@@ -47,6 +53,9 @@ class DoorListenerTest {
             "GET /any HTTP/1.1\r\nHost: node:1\r\nupgrade: WebSocket\r\nConnection: Upgrade\r\n"
                     + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
 
+    /** Fits the kernel's buffer, so that the client's close arrives behind it. */
+    private static final int LEFT_BYTES = 40_000;
+
     private final MemoryBudget memory = MemoryBudget.unlimited();
     private final BlockingQueue<DoorConnection> accepted = new LinkedBlockingQueue<>();
     private final List<Socket> sockets = new ArrayList<>();
@@ -62,6 +71,35 @@ class DoorListenerTest {
                 .join();
         assertThat(memory.held(Pool.DOOR_CONNECTIONS) + memory.held(Pool.DOOR_UNSENT))
                 .isZero();
+    }
+
+    @Test
+    void whileMemoryIsShortAClosedSocketsBytesWaitInTheKernel() throws Exception {
+        try (MemoryAccount others = memory.open(Pool.RECEIVING)) {
+            others.set(memory.limits().max(Pool.RECEIVING));
+            PausedDoor door = closeWhilePaused(LEFT_BYTES);
+            door.firstRead.get();
+            EventLoop loop = door.connection.channel().eventLoop();
+
+            assertThat(loop.submit(() -> door.bytes).get()).isLessThanOrEqualTo(IncomingFrame.UNCOUNTED_BYTES_MAX);
+
+            loop.execute(() -> door.connection.setPaused(door, false));
+            assertThat(door.bytesAtEnd.get()).isEqualTo(LEFT_BYTES);
+        }
+    }
+
+    @Test
+    void whileMemoryIsShortTheCloseOfAnEmptySocketIsNoticed() throws Exception {
+        try (MemoryAccount others = memory.open(Pool.RECEIVING)) {
+            others.set(memory.limits().max(Pool.RECEIVING));
+
+            assertThat(closeWhilePaused(0).bytesAtEnd.get()).isZero();
+        }
+    }
+
+    @Test
+    void withPlentyOfMemoryAClosedSocketIsReadToItsEnd() throws Exception {
+        assertThat(closeWhilePaused(LEFT_BYTES).bytesAtEnd.get()).isEqualTo(LEFT_BYTES);
     }
 
     @Test
@@ -236,6 +274,47 @@ class DoorListenerTest {
                 this::echo);
         listener.overWebSocket(List.of("echo"), WebSocketEndpoint.MessageType.TEXT_IF_VALID);
         listener.bind().toCompletableFuture().join();
+    }
+
+    /** Only epoll notices the close of a paused connection. */
+    private PausedDoor closeWhilePaused(int sentBytes) throws Exception {
+        assumeTrue(Epoll.isAvailable(), "needs epoll");
+        listen("", "A");
+        Socket socket = connect(0, "");
+        expect(socket, "127.0.0.1;");
+        PausedDoor door = new PausedDoor(accepted.take());
+        door.connection.channel().eventLoop().submit(door::begin).get();
+        socket.getOutputStream().write(new byte[sentBytes]);
+        socket.close();
+        return door;
+    }
+
+    private static final class PausedDoor extends ChannelInboundHandlerAdapter {
+        final DoorConnection connection;
+        final CompletableFuture<Void> firstRead = new CompletableFuture<>();
+        final CompletableFuture<Long> bytesAtEnd = new CompletableFuture<>();
+        long bytes;
+
+        PausedDoor(DoorConnection connection) {
+            this.connection = connection;
+        }
+
+        void begin() {
+            connection.channel().pipeline().addFirst(this);
+            connection.setPaused(this, true);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            bytes += ((ByteBuf) message).readableBytes();
+            ((ByteBuf) message).release();
+            firstRead.complete(null);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            bytesAtEnd.complete(bytes);
+        }
     }
 
     private void echo(DoorConnection connection) {

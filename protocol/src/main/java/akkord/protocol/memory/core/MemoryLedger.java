@@ -273,6 +273,10 @@ public final class MemoryLedger<T> {
                         forLarge(capacity(pool.area())) - held(pool.area())));
     }
 
+    public boolean hasWaiters(Pool pool) {
+        return !state(pool).small.isEmpty() || !state(pool).large.isEmpty();
+    }
+
     /**
      * Lowers the capacity of the heap to what the node's state leaves, or raises it again.
      *

@@ -174,8 +174,9 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
             connection.holdFrame(channel.isWritable() && unsentReceiptBytes <= UNSENT_RECEIPT_BYTES_MAX);
         connection.setPaused(this, !needsInput);
         long parked = connection.isPaused() ? decoder.bufferedBytes() : 0;
-        if (parked <= parkedBytes) memory.release(parkedBytes - parked);
-        else if (!memory.tryReserve(parked - parkedBytes)) {
+        // A closed socket has lost the reservation of its frame.
+        if (postponed != null && !channel.isActive()) parked += postponed.heapBytes();
+        if (!memory.setUnlessOverdrawn(memory.bytes() + parked - parkedBytes)) {
             onFailure(null, MemoryAccount.refusal());
             return;
         }

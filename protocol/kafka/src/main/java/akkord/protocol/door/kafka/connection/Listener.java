@@ -77,7 +77,9 @@ public final class Listener {
         this.followers = new FollowerPlaces(services.isOtherNode());
         this.memory = SharedMemory.of(settings, services.memory().limits());
         this.loops = new MultiThreadIoEventLoopGroup(
-                settings.eventLoops(), new DefaultThreadFactory("akkord-kafka", true), transport.handlers());
+                settings.eventLoops(),
+                new DefaultThreadFactory("akkord-kafka", true),
+                transport.handlers(() -> services.memory().hasPlenty(Pool.KAFKA_RECEIVING)));
     }
 
     /** Fails with {@link java.io.IOException} if the address cannot be bound. */
