@@ -12,7 +12,9 @@ AMQP_PARTS="${AMQP_PARTS:-load request warm-up latency}"
 # RabbitMQ waits for the disk before a confirm, so compare it with akkord_disk, which has akkord.durability = disk.
 AMQP_BROKERS="${AMQP_BROKERS:-akkord akkord_disk${RABBITMQ:+ rabbitmq}}"
 
-amqp_client() { "$JAVA" -Xmx512m -XX:+UseSerialGC -cp "$BENCH/target/amqp-lib/*" "$@"; }
+build_perf_test() { compgen -G "$BENCH/target/amqp-lib/perf-test-*.jar" >/dev/null || "$MVN" -q -B -ntp -f "$BENCH/amqp/pom.xml" package; }
+
+amqp_client() { "$JAVA" -Xmx512m -XX:+UseSerialGC ${CLIENT_OPTION:+"$CLIENT_OPTION"} -cp "$BENCH/target/amqp-lib/*" "$@"; }
 
 start_amqp_akkord() { # nodes; sets BROKERS
   local node ports join="" copies=$1
@@ -111,10 +113,16 @@ amqp_warm_up() {
   done
 }
 
+# PerfTest's optimizing compiler takes a core in slices of milliseconds, which shows in the 99th percentile. The second run is without it.
 amqp_latency() {
-  perf_test latency --size 1024 --confirm 1 --qos 200 --time "$AMQP_SECONDS"
+  one_in_flight latency "$1"
+  CLIENT_OPTION=-XX:TieredStopAtLevel=1 one_in_flight quiet "$1-quiet"
+}
+
+one_in_flight() { # queue, beginning of the files' names
+  perf_test "$1" --size 1024 --confirm 1 --qos 200 --time "$AMQP_SECONDS"
   sed -n 's|.*consumer latency min/median/75th/95th/99th \([0-9/]*\).*|\1|p' "$WORK/perf-test.log" |
-    awk -F/ -v to="$1" '{ printf "%.2f\n", $2 / 1000 >>(to "-median"); printf "%.2f\n", $5 / 1000 >>(to "-99") }'
+    awk -F/ -v to="$2" '{ printf "%.2f\n", $2 / 1000 >>(to "-median"); printf "%.2f\n", $5 / 1000 >>(to "-99") }'
 }
 
 amqp_case() { # broker, nodes, parts
@@ -147,6 +155,7 @@ amqp_results() { # broker, nodes, part
     latency)
       result "$label, one in flight, median" ms "$files-median"
       result "$label, one in flight, 99 %" ms "$files-99"
+      result "$label, the same, client without C2" ms "$files-quiet-99"
       ;;
   esac
 }
@@ -171,7 +180,7 @@ amqp() {
   for part in $AMQP_PARTS; do
     [[ $part =~ ^(load|request|warm-up|latency)$ ]] || die "AMQP_PARTS: '$part' is none of load, request, warm-up, latency"
   done
-  compgen -G "$BENCH/target/amqp-lib/perf-test-*.jar" >/dev/null || "$MVN" -q -B -ntp -f "$BENCH/amqp/pom.xml" package
+  build_perf_test
   for nodes in $AMQP_NODES; do amqp_rounds "$nodes" "load request"; done
   amqp_rounds 1 "warm-up latency"
 }

@@ -2,14 +2,18 @@
 # Sourced by `run`: groups of Akkord and of Apache Kafka in turn behind the same clients.
 
 COMMITTING_GROUPS=64      # each with a connection and one commit in flight
-COMMIT_SECONDS=12         # the first quarter to warm up
+COMMIT_SECONDS=12         # of a run, whose first quarter is not counted
+COMMIT_RUNS=5             # the first and the last are reported
 MEMBERS=300               # in one group, a partition each
 IDLE_GROUPS=10000
 QUIET_SECONDS=20          # what idle groups are watched for
 
 committed() { # akkord|kafka, suffix; commits a second
-  tool Commits "${AT%%,*}" offsets "$COMMITTING_GROUPS" "$COMMIT_SECONDS" >>"$WORK/$1-commits-$2"
-  say "  $(tail -1 "$WORK/$1-commits-$2") commits/s"
+  local run
+  for ((run = 1; run <= COMMIT_RUNS; run++)); do
+    tool Commits "${AT%%,*}" offsets "$COMMITTING_GROUPS" "$COMMIT_SECONDS" >>"$WORK/$1-commits-$2-$run"
+    say "  $(tail -1 "$WORK/$1-commits-$2-$run") commits/s"
+  done
 }
 
 many_members() { # akkord|kafka, classic|consumer
@@ -54,7 +58,7 @@ groups_of_three() { # akkord|kafka
 }
 
 groups() {
-  local round which
+  local round which run
   build_kafka
   NODES=(0 0 0 0)
   for ((round = 1; round <= ROUNDS; round++)); do
@@ -64,8 +68,10 @@ groups() {
       groups_of_three "$which"
     done
   done
-  beside "commits of $COMMITTING_GROUPS groups, one node" /s commits-one
-  beside "commits of $COMMITTING_GROUPS groups, three nodes" /s commits-three
+  for run in 1 "$COMMIT_RUNS"; do
+    beside "commits of $COMMITTING_GROUPS groups, one node, run $run" /s "commits-one-$run"
+    beside "commits of $COMMITTING_GROUPS groups, three nodes, run $run" /s "commits-three-$run"
+  done
   for which in classic consumer; do
     beside "$MEMBERS members come, $which protocol" ms "form-$which"
     beside "one of $MEMBERS leaves, $which protocol" ms "leave-$which"

@@ -16,8 +16,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * {@code Shares SERVERS TOPIC RECORDS MEMBERS PID...}: a share group takes and accepts all records of the topic, and then a second
- * group does. Prints the second group's records a second, and the CPU microseconds a record of the processes {@code PID...}. Both
+ * {@code Shares SERVERS TOPIC RECORDS MEMBERS RUNS PID...}: in each run a new share group takes and accepts all records of the topic.
+ * Prints the run's number, its records a second, and the CPU microseconds a record of the processes {@code PID...}. Both
  * count from the first fifth of the records on, when all members have their partitions.
  */
 public final class Shares {
@@ -25,14 +25,13 @@ public final class Shares {
     private static final long GIVE_UP_NANOS = 300_000_000_000L;
 
     public static void main(String[] args) throws Exception {
-        take(args, "warm");
-        System.out.println(take(args, "measured"));
+        for (int run = 1; run <= Integer.parseInt(args[4]); run++) System.out.println(run + " " + take(args, "run-" + run));
     }
 
     private static String take(String[] args, String group) throws Exception {
         long records = Long.parseLong(args[2]);
         int members = Integer.parseInt(args[3]);
-        List<String> nodes = Arrays.asList(args).subList(4, args.length);
+        List<String> nodes = Arrays.asList(args).subList(5, args.length);
         startAtEarliest(args[0], group);
         AtomicLong taken = new AtomicLong();
         ExecutorService threads = Executors.newFixedThreadPool(members);
