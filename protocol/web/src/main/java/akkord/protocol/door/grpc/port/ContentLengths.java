@@ -3,12 +3,17 @@ package akkord.protocol.door.grpc.port;
 import akka.util.ByteIterator;
 import akka.util.ByteString;
 import com.google.common.primitives.Longs;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Follows the requests of one HTTP/1.1 connection, and has those refused whose length is not a plain number. Akka HTTP 10.5.3 reads
  * 2^64 + 5 as 5 and "2 5" as 25, so it would run the rest of such a body as a request that a proxy has never seen.
+ *
+ * <p>It also cuts a read with many requests into pieces. Akka HTTP parses all requests of a piece at once, by recursion, and a few
+ * hundred of them overflow the stack.
  */
 final class ContentLengths {
 
@@ -19,6 +24,9 @@ final class ContentLengths {
     private static final int LINE_CHARS_MAX = 64;
     /** Akka HTTP answers this line with 400, in the order of its responses, and closes the connection. */
     private static final ByteString REFUSED_LINE = ByteString.fromString("Content-Length: invalid\r\n");
+
+    /** A request has two lines or more. */
+    private static final int PIECE_LINES_MAX = 64;
 
     private enum Part {
         HEAD,
@@ -39,21 +47,34 @@ final class ContentLengths {
         isUpgraded = true;
     }
 
-    /** Returns the bytes for Akka HTTP's parser: all of them, unless a request is refused. */
-    ByteString checked(ByteString received) {
-        if (isUpgraded) return received;
-        if (part == Part.REFUSED) return REFUSED_LINE;
+    /** Returns the pieces for Akka HTTP's parser, which have all bytes unless a request is refused. */
+    List<ByteString> checked(ByteString received) {
+        if (isUpgraded) return List.of(received);
+        if (part == Part.REFUSED) return List.of(REFUSED_LINE);
+        List<ByteString> pieces = new ArrayList<>(1);
         ByteIterator bytes = received.iterator();
         int left = received.size();
+        int pieceStart = 0;
+        int lines = 0;
         while (left > bytesToSkip) {
             if (bytesToSkip > 0) bytes = bytes.drop((int) bytesToSkip);
             left -= (int) bytesToSkip + 1;
             bytesToSkip = 0;
-            take((char) (bytes.getByte() & 0xff));
-            if (part == Part.REFUSED) return received.dropRight(left).concat(REFUSED_LINE);
+            char next = (char) (bytes.getByte() & 0xff);
+            take(next);
+            int end = received.size() - left;
+            if (part == Part.REFUSED) {
+                pieces.add(received.slice(pieceStart, end).concat(REFUSED_LINE));
+                return pieces;
+            }
+            if (next == '\n' && ++lines % PIECE_LINES_MAX == 0 && left > 0) {
+                pieces.add(received.slice(pieceStart, end).compact());
+                pieceStart = end;
+            }
         }
         bytesToSkip -= left;
-        return received;
+        pieces.add(pieceStart == 0 ? received : received.drop(pieceStart).compact());
+        return pieces;
     }
 
     private void take(char next) {

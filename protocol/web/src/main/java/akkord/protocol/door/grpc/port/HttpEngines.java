@@ -32,6 +32,7 @@ import akka.stream.javadsl.BidiFlow;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.util.ByteString;
+import com.google.common.collect.Lists;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -95,9 +96,11 @@ final class HttpEngines {
                 })
                 .joinMat(http1, Keep.<NotUsed, ServerTerminator>right());
         var old = Flow.<SslTlsInbound>create()
-                .map(inbound -> inbound instanceof SessionBytes read
-                        ? inPieces(new SessionBytes(read.session(), lengths.checked(read.bytes())))
-                        : inbound)
+                .<SslTlsInbound>mapConcat(inbound -> inbound instanceof SessionBytes read
+                        ? Lists.transform(
+                                lengths.checked(read.bytes()),
+                                piece -> inPieces(new SessionBytes(read.session(), piece)))
+                        : List.of(inbound))
                 .viaMat(requests, Keep.<NotUsed, ServerTerminator>right());
         var http2 = layers.stack(List.of()).atop(new BidiFlow<>(Http2Blueprint$.MODULE$.unwrapTls()));
         var framed = Flow.<SslTlsInbound>create()

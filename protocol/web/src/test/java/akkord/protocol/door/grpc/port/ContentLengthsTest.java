@@ -22,7 +22,7 @@ class ContentLengthsTest {
         ContentLengths lengths = new ContentLengths();
         StringBuilder passed = new StringBuilder();
         for (String read : Splitter.fixedLength(bytesPerRead).split(sent + "\r\nhidden"))
-            passed.append(lengths.checked(ByteString.fromString(read)).utf8String());
+            lengths.checked(ByteString.fromString(read)).forEach(piece -> passed.append(piece.utf8String()));
         assertThat(passed).startsWith(sent + "Content-Length: invalid\r\n").doesNotContain("hidden");
     }
 }
