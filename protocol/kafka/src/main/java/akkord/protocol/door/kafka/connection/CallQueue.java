@@ -65,8 +65,9 @@ final class CallQueue {
                 && maySend();
     }
 
-    /** Beyond these limits responses wait unserialized, so they hold no copied records and no network buffers. */
+    /** Beyond these limits responses wait unserialized, so they hold no copied records and no network buffers. After the close they are dropped. */
     private boolean maySend() {
+        if (!channel.isActive()) return true;
         return channel.isWritable() && regionBytesUnsent < settings.regionBytesUnsentMax() && unsent.hasRoom();
     }
 
@@ -128,6 +129,10 @@ final class CallQueue {
             abandonUnderWay();
         }
         if (!(outcome instanceof Outcome.Answer answer)) return false;
+        if (!channel.isActive()) {
+            call.freeAnswer();
+            return false;
+        }
         try {
             ThrottledCall throttled = call.throttled();
             regionBytesUnsent += encoder.write(
@@ -167,6 +172,10 @@ final class CallQueue {
     /** Direct memory of the requests under way and of unsent responses. */
     long heldBytes() {
         return requestBytesUnderWay + bufferBytesUnsent;
+    }
+
+    int size() {
+        return underWay.size();
     }
 
     long heldElements() {

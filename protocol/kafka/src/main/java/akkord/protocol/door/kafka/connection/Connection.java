@@ -51,7 +51,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
     private boolean reading;
-    /** The client is gone; its complete requests are still handled. */
+    /** The client is gone; its complete requests are still handled, within the usual bounds. */
     private boolean inputEnded;
 
     /**
@@ -93,10 +93,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     /** Whether another request may be taken now. */
     @Override
     public boolean isReady() {
-        return !liveness.isEnding()
-                && !login.isChecking()
-                && !frames.awaitsRoom()
-                && (inputEnded || (!mute.isOn() && !held.isPaused() && calls.isWithinBounds()));
+        return mayDecode() && (inputEnded || !mute.isOn()) && !held.isPaused() && calls.isWithinBounds();
+    }
+
+    private boolean mayDecode() {
+        return !liveness.isEnding() && !login.isChecking() && !frames.awaitsRoom();
     }
 
     @Override
@@ -163,6 +164,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         ThrottledCall throttled = ThrottledCall.of(services.quotas(), call, decoded.body());
         call.throttle(throttled);
         calls.add(call);
+        held.countIfMany(calls);
         services.counters().requests().increment();
         if (!held.admitsElements(decoded.elements())) call.fail(new TimeoutException(MemoryAccount.EXHAUSTED));
         else if (throttled == null) dispatch(kind, call, decoded);
@@ -251,10 +253,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             readOnOrOff();
             held.endTurn();
             held.update(calls);
+            held.countUnread(frames.unreadBytes());
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
         }
-        if (liveness.isEnding() && calls.isEmpty() && !answeredForeignProtocol) closeAfterFlush();
+        if (inputEnded) finishInput();
+        else if (liveness.isEnding() && calls.isEmpty() && !answeredForeignProtocol) closeAfterFlush();
     }
 
     private void readOnOrOff() {
@@ -357,16 +361,21 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         // Handle the buffered requests: records with acks=0 would not be resent.
         inputEnded = true;
         goneDuringPause = mute.isOn();
-        try {
-            mute.lift();
-            frames.deliver();
-        } finally {
-            liveness.end();
-            calls.abandonUnderWay();
-            frames.close();
-            calls.countUnsent();
-            held.close();
+        mute.lift();
+        drain();
+    }
+
+    /** Frees everything, unless buffered requests wait for earlier ones. The end of each of those causes another drain. */
+    private void finishInput() {
+        if (!calls.isEmpty() && frames.unreadBytes() > 0 && mayDecode()) {
+            calls.hurryAll();
+            return;
         }
+        liveness.end();
+        calls.abandonUnderWay();
+        frames.close();
+        calls.countUnsent();
+        held.close();
     }
 
     @Override

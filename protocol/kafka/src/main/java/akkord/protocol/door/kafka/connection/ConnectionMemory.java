@@ -14,6 +14,12 @@ final class ConnectionMemory {
 
     private static final long STEP_BYTES = 64 << 10;
 
+    /** Smaller, because the heap has less room to spare than direct memory. Five ordinary requests stay below it. */
+    private static final long HEAP_STEP_BYTES = 16 << 10;
+
+    /** The objects of a call and of its work in a partition, as measured. */
+    private static final long CALL_BYTES = 1536;
+
     /** An element of a request, and the matching element of its response. */
     private static final long ELEMENT_BYTES = 128;
 
@@ -34,6 +40,7 @@ final class ConnectionMemory {
 
     private @Nullable CompletableFuture<Long> nextTurn;
     private long receivingBytes;
+    private long unreadBytes;
     private long inFlightBytes;
     private long decodedBytes;
     private long sentBytesSeen;
@@ -100,7 +107,8 @@ final class ConnectionMemory {
     /** Counts what the calls hold now. */
     void update(CallQueue calls) {
         long direct = calls.heldBytes() / STEP_BYTES * STEP_BYTES;
-        long heap = calls.heldElements() * ELEMENT_BYTES / STEP_BYTES * STEP_BYTES;
+        long heap =
+                (calls.size() * CALL_BYTES + calls.heldElements() * ELEMENT_BYTES) / HEAP_STEP_BYTES * HEAP_STEP_BYTES;
         if ((direct | heap | inFlightBytes | decodedBytes) == 0) return;
         if (direct != inFlightBytes) inFlight.set(direct);
         if (heap != decodedBytes) decoded.set(heap);
@@ -119,6 +127,18 @@ final class ConnectionMemory {
             inFlight.awaitClient();
             decoded.awaitClient();
         }
+    }
+
+    /** Counts in the middle of a read, which may hold hundreds of small requests. */
+    void countIfMany(CallQueue calls) {
+        if (calls.size() * CALL_BYTES >= decodedBytes + HEAP_STEP_BYTES) update(calls);
+    }
+
+    /** Counts the buffer of the requests that have been read and wait to be decoded. */
+    void countUnread(long bytes) {
+        long counted = bytes / STEP_BYTES * STEP_BYTES;
+        receiving.add(counted - unreadBytes);
+        unreadBytes = counted;
     }
 
     /** The budget is used up: the connection finishes its own requests before it reads more. */

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,8 @@ public final class FrameAllocator implements RecvByteBufAllocator {
     /** A read that belongs to no large frame: enough for many small requests. */
     private static final int READ_BYTES_MIN = 512;
 
+    private static final int FIRST_READ_BYTES = 2 * 1024;
+
     static final int READ_BYTES_MAX = 64 * 1024;
 
     /**
@@ -24,9 +27,19 @@ public final class FrameAllocator implements RecvByteBufAllocator {
     private static final int BEGINNING_BYTES = 512;
 
     private final RecvByteBufAllocator usual =
-            new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, 2 * 1024, READ_BYTES_MAX);
+            new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, FIRST_READ_BYTES, READ_BYTES_MAX);
+    private final BooleanSupplier isMemoryShort;
     private @Nullable ByteBuf frame;
     private boolean expectsLargeFrame;
+
+    public FrameAllocator() {
+        this(() -> false);
+    }
+
+    /** @param isMemoryShort makes reads small, because a connection that has to wait keeps its last one */
+    FrameAllocator(BooleanSupplier isMemoryShort) {
+        this.isMemoryShort = isMemoryShort;
+    }
 
     /** Directs reads into {@code growing} until {@link #readElsewhere}. Event loop only. */
     void readInto(ByteBuf growing) {
@@ -60,7 +73,8 @@ public final class FrameAllocator implements RecvByteBufAllocator {
         public ByteBuf allocate(ByteBufAllocator memory) {
             ByteBuf target = frame;
             if (target != null && target.isWritable()) return target.retain();
-            return expectsLargeFrame ? memory.ioBuffer(BEGINNING_BYTES) : super.allocate(memory);
+            if (expectsLargeFrame) return memory.ioBuffer(BEGINNING_BYTES);
+            return isMemoryShort.getAsBoolean() ? memory.ioBuffer(FIRST_READ_BYTES) : super.allocate(memory);
         }
 
         @Override

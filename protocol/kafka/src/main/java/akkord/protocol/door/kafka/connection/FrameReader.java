@@ -114,6 +114,11 @@ public final class FrameReader {
         if (frame != null && !frame.isWritable()) grow(frame);
     }
 
+    /** The size of the buffer with the bytes that are not delivered yet; 0 if there are none. */
+    int unreadBytes() {
+        return unread == null ? 0 : unread.capacity();
+    }
+
     /** Whether part of a request has come and the rest has not. */
     boolean isInsideFrame() {
         return growing != null || (unread != null && frames.isReady());

@@ -171,7 +171,7 @@ public final class Listener {
             channel.close();
             return;
         }
-        FrameAllocator allocator = new FrameAllocator();
+        FrameAllocator allocator = new FrameAllocator(() -> services.memory().isShort(Pool.KAFKA_RECEIVING));
         Login login = login(channel, address, security, admission);
         RosterEntry entry = CountedBytes.track(
                 services.roster(), channel, (InetSocketAddress) channel.remoteAddress(), tls != null);

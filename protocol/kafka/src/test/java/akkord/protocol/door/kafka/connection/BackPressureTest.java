@@ -165,13 +165,17 @@ class BackPressureTest {
     }
 
     @Test
-    void whatWasSentWholeBeforeTheClientWentIsStillTaken() {
+    void requestsThatWereCompleteAtTheCloseAreHandledWithinTheUsualBounds() {
         ByteBuf sent = requests(0, 10);
         EmbeddedConnection client = connect();
         client.receive(sent.writeInt(1000).writeZero(10));
         assertThat(held).hasSize(EmbeddedConnection.UNDER_WAY_MAX);
         client.close();
-        assertThat(held.stream().map(Call::correlationId).toList()).isEqualTo(List.of(0, 1, 2, 3, 4, 5, 6, 7, 8, 9));
+        for (List<Integer> expected : List.of(List.of(0, 1, 2, 3), List.of(4, 5, 6, 7))) {
+            assertThat(held.stream().map(Call::correlationId)).isEqualTo(expected);
+            answerAll(client, 10);
+        }
+        assertThat(held.stream().map(Call::correlationId)).containsExactly(8, 9);
         assertThat(held).allMatch(Call::isAbandoned);
         assertThat(sent.refCnt()).as("the bytes of the requests").isZero();
     }
@@ -194,7 +198,10 @@ class BackPressureTest {
         EmbeddedConnection client = connect();
         client.receive(sent.writeBytes(requests(6, 8)));
         client.close();
-        assertThat(held).hasSize(6);
+        answerAll(client, 10);
+        assertThat(held.stream().map(Call::correlationId)).containsExactly(4, 5);
+        answerAll(client, 10);
+        assertThat(held).isEmpty();
         assertThat(sent.refCnt()).isZero();
     }
 
