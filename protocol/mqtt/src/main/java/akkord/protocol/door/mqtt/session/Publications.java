@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Publications {
 
+    /** A message's record, its headers and the callbacks of its write, as measured. */
+    private static final long WRITE_BYTES = 400;
+
     private enum Stage {
         RESERVING,
         STORING_SLOT,
@@ -94,6 +97,11 @@ final class Publications {
     /** The heap of the messages that are being written. */
     long bytes() {
         return bytes;
+    }
+
+    /** The heap of their writes, beyond {@link #bytes}. */
+    long writesBytes() {
+        return WRITE_BYTES * (preparing.size() + writing.size());
     }
 
     boolean isIdle() {

@@ -91,6 +91,11 @@ final class Requests {
         return waitingBytes + (publications == null ? 0 : publications.bytes());
     }
 
+    /** The heap of the writes of those messages. */
+    long writesBytes() {
+        return publications == null ? 0 : publications.writesBytes();
+    }
+
     long aliasBytes() {
         return aliasBytes;
     }

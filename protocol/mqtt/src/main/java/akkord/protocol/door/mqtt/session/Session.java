@@ -174,9 +174,9 @@ public final class Session {
         return requests == null ? 0 : requests.unwrittenBytes();
     }
 
-    /** The heap of subscriptions and topic aliases. */
+    /** The heap beside {@link #unwrittenBytes}: that of the messages' writes, of subscriptions and of topic aliases. */
     public long keptBytes() {
-        return subscriptions.heapBytes() + (requests == null ? 0 : requests.aliasBytes());
+        return subscriptions.heapBytes() + (requests == null ? 0 : requests.writesBytes() + requests.aliasBytes());
     }
 
     /** Call for every change of the client id from this connection's claim on, in the order of the state topic. */
