@@ -13,6 +13,9 @@ public interface WebSocketSession {
     /** The next messages for the client; none once the door has closed the session. Those of the previous call count as sent. */
     CompletionStage<Outgoing> nextMessages();
 
+    /** The client takes no more messages, but its last ones may still be on their way to {@link #receive}. */
+    void endOutput();
+
     /** The client has closed the WebSocket, or its connection has ended. Bytes that were received are still processed. */
     void close();
 

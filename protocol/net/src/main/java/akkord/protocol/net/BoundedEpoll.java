@@ -78,6 +78,11 @@ record BoundedEpoll(IoHandler epoll, BooleanSupplier hasRoom) implements IoHandl
         @Override
         public void handle(IoRegistration from, IoEvent event) {
             EpollIoOps ready = ((EpollIoEvent) event).ops();
+            if (hidesClose && !wanted.contains(EpollIoOps.EPOLLIN)) {
+                // The channel would read at the report of a reset, and TLS would then ask for the rest of a record.
+                if (wanted.contains(EpollIoOps.EPOLLOUT)) channel.handle(this, new Event(EpollIoOps.EPOLLOUT));
+                return;
+            }
             if (!ready.contains(EpollIoOps.EPOLLRDHUP) || hasRoom.getAsBoolean()) {
                 channel.handle(this, event);
                 return;

@@ -18,6 +18,7 @@ import io.netty.channel.DefaultChannelConfig;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,8 @@ final class WebSocketChannel extends AbstractChannel {
     /** The rest of the {@link LongMessage} in progress. */
     private int longBytesLeft;
 
+    private boolean hasOutputEnded;
+
     WebSocketChannel(WebSocketPeer peer, EventLoop loop, Duration closeTimeout) {
         super(null);
         this.peer = peer;
@@ -84,6 +87,14 @@ final class WebSocketChannel extends AbstractChannel {
             CompletableFuture<Outgoing> messages = new CompletableFuture<>();
             if (!execute(() -> request(messages))) messages.complete(Outgoing.CLOSED);
             return messages;
+        }
+
+        @Override
+        public void endOutput() {
+            execute(() -> {
+                hasOutputEnded = true;
+                if (!isWritable()) WebSocketChannel.this.close();
+            });
         }
 
         @Override
@@ -128,6 +139,8 @@ final class WebSocketChannel extends AbstractChannel {
 
     @Override
     protected void doWrite(ChannelOutboundBuffer buffer) throws Exception {
+        // The door may stop reading until the channel is writable, which it will never be again.
+        if (hasOutputEnded && !isWritable()) throw new ClosedChannelException();
         while (sending == 0 && buffer.current() instanceof ByteBuf first && !first.isReadable()) buffer.remove();
         CompletableFuture<Outgoing> waiting = sender;
         if (waiting == null || buffer.isEmpty()) return;

@@ -18,6 +18,8 @@ public enum Pool {
     CALLS(Area.HEAP, 6),
     /** Request data that HTTP/2 has received and the call has not read. */
     HTTP2_BUFFERS(Area.HEAP, 8),
+    /** Bytes that the HTTP port has read from WebSockets, and their receivers have not taken. Never waits. */
+    WEBSOCKET_READS(Area.HEAP, 4),
     /** Messages and bodies that are arriving, or wait to be decoded. */
     RECEIVING(Area.HEAP, 6),
     /** Messages of durable queues, and large ones of STOMP's topics, that are being read or wait for their consumer's socket. */

@@ -72,7 +72,7 @@ public final class WebSocketRoutes {
                 .mapAsync(1, OutgoingMessages::next)
                 .takeWhile(batch -> !batch.isEmpty())
                 .via(QueuedElements.<Message>ofLists())
-                .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> session.close()));
+                .watchTermination((ignored, ended) -> ended.whenComplete((done, failure) -> session.endOutput()));
         return Flow.fromSinkAndSource(fromClient, toClient);
     }
 

@@ -175,7 +175,8 @@ public final class HttpPort {
                 .via(connection.plug().<ByteString>flow())
                 .map(bytes -> counted(bytes, entry::sent))
                 .viaMat(socket.flow(), Keep.right())
-                .map(bytes -> counted(bytes, entry::received));
+                .map(bytes -> counted(bytes, entry::received))
+                .via(new WebSocketReads(connection, memory));
         if (!delay.isZero()) network = network.initialDelay(delay);
         if (protection.asksForCredentials())
             network = network.mapAsync(1, connection::admit).filter(bytes -> !connection.isClosed());
@@ -291,8 +292,16 @@ public final class HttpPort {
         return CompletableFuture.completedFuture(
                         request.addAttribute(PortConnection.KEY, connection).addAttribute(Exchange.KEY, exchange))
                 .thenCompose(marked -> connection.serve(marked, handler))
-                .handle((response, fault) -> (akka.http.scaladsl.model.HttpResponse)
-                        exchange.counted(fault == null ? response : failed(fault)));
+                .handle((response, fault) -> {
+                    if (fault == null && isWebSocketUpgrade(request, response)) connection.beginWebSocket();
+                    return (akka.http.scaladsl.model.HttpResponse)
+                            exchange.counted(fault == null ? response : failed(fault));
+                });
+    }
+
+    private static boolean isWebSocketUpgrade(HttpRequest request, HttpResponse response) {
+        return response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)
+                && request.getAttribute(AttributeKeys.webSocketUpgrade).isPresent();
     }
 
     private static HttpResponse failed(Throwable fault) {

@@ -71,6 +71,7 @@ public final class PortConnection {
     private final Http2Streams streams;
     private final Set<Exchange> exchanges = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> kept = new CompletableFuture<>();
+    private volatile boolean isWebSocket;
 
     PortConnection(
             RosterEntry entry,
@@ -181,6 +182,14 @@ public final class PortConnection {
             account.set(heapBytes());
             kept.complete(null);
         }
+    }
+
+    void beginWebSocket() {
+        isWebSocket = true;
+    }
+
+    boolean isWebSocket() {
+        return isWebSocket;
     }
 
     boolean hasEnded() {
