@@ -4,6 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.door.stomp.frame.Frame;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.queue.QueueInfo;
@@ -23,6 +26,7 @@ final class QueueSender {
     private static final int KNOWN_MAX = 16;
 
     private final Declarations declarations;
+    private final MemoryBudget memory;
     private final Executor eventLoop;
     private final Map<String, QueueOptions> known = new HashMap<>();
     /** Completes when the messages that wait for a declaration have been passed on. Never fails. */
@@ -31,7 +35,8 @@ final class QueueSender {
     private QueueOptions agreedOptions = QueueOptions.DURABLE;
     private Map<String, String> agreedHeaders = Map.of();
 
-    QueueSender(Declarations declarations, Executor eventLoop) {
+    QueueSender(Declarations declarations, MemoryBudget memory, Executor eventLoop) {
+        this.memory = memory;
         this.declarations = declarations;
         this.eventLoop = eventLoop;
     }
@@ -86,17 +91,21 @@ final class QueueSender {
         return true;
     }
 
+    /** Holds the room for the message's write meanwhile. Otherwise other connections would take it, and the queue would refuse the message. */
     private CompletionStage<Void> declareAndPublish(Destination.Queue to, Frame frame, QueueMessage message) {
+        MemoryAccount room = memory.open(Pool.IN_FLIGHT);
+        room.add(message.record().writingBytes());
         CompletableFuture<CompletionStage<Void>> passedOn = declaring
                 .thenCompose(earlier -> declarations.queue(to, frame))
                 .thenApplyAsync(
                         queue -> {
                             if (known.size() >= KNOWN_MAX) known.clear();
                             known.put(to.name(), queue.own());
+                            room.close();
                             return publish(to, message);
                         },
                         eventLoop);
-        declaring = passedOn.handle((published, failure) -> null);
+        declaring = passedOn.handle((published, failure) -> null).thenRun(room::close);
         return passedOn.thenCompose(published -> published);
     }
 

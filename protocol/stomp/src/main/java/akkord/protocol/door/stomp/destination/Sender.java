@@ -33,7 +33,7 @@ public final class Sender {
             Declarations declarations, String user, MetadataCache metadata, MemoryBudget memory, Executor eventLoop) {
         this.user = user;
         host = declarations.host();
-        queues = new QueueSender(declarations, eventLoop);
+        queues = new QueueSender(declarations, memory, eventLoop);
         topics = new TopicSender(declarations, metadata, memory, eventLoop);
     }
 
