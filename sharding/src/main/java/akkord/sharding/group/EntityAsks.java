@@ -55,7 +55,8 @@ public final class EntityAsks {
         }
 
         RefusedException unanswered(Duration atMost) {
-            return new RefusedException(code, target + " did not answer within " + atMost.toMillis() + " ms");
+            return new RefusedException(
+                    code, target + " is moving, or did not answer within " + atMost.toMillis() + " ms");
         }
 
         RefusedException elsewhere() {
@@ -94,9 +95,10 @@ public final class EntityAsks {
                             atMost,
                             () -> answer.completeExceptionally(errors.unanswered(atMost)),
                             system.executionContext());
-            send(to.get(), atMost.plus(LATE_REPLY_WITHIN), command).thenAccept(reply -> {
+            send(to.get(), atMost.plus(LATE_REPLY_WITHIN), command).whenComplete((reply, failure) -> {
                 timeout.cancel();
-                if (!answer.complete(reply)) onLate.accept(reply);
+                if (failure != null) answer.completeExceptionally(errors.unanswered(atMost));
+                else if (!answer.complete(reply)) onLate.accept(reply);
             });
             return answer;
         });

@@ -40,6 +40,7 @@ import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.DoorRow;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.sharding.ask.BesideController;
+import akkord.sharding.ask.DroppedRequests;
 import akkord.sharding.balance.BalanceContext;
 import akkord.sharding.balance.BalancerHost;
 import akkord.sharding.data.DataFolders;
@@ -264,6 +265,7 @@ final class NodeStart {
         ActorSystem<?> actors = actorSystem(checked.addresses(), checked.security());
         system = actors;
         AkkaConnections.abortAtTermination(actors);
+        DroppedRequests.start(actors);
         PortSecurity.renewCertificates(actors, checked.security(), effective);
         NodeStop.at(actors, Step.HAND_OVER, "start", () -> {
             steps.stop(new ClusterLostException("the cluster has removed this node while it started"));
@@ -466,6 +468,7 @@ final class NodeStart {
             Checked checked, Planes planes, MetadataImage image, BooleanSupplier portsOpen) {
         planes.tiers().registered(image);
         planes.groups().startSoon(portsOpen);
+        planes.queues().startSoon(portsOpen);
         planes.features().registered(checked.data(), image);
         planes.features().once(Feature.TRANSACTIONS, () -> planes.transactions().startSoon(portsOpen));
     }

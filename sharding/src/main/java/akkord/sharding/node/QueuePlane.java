@@ -23,15 +23,18 @@ import akkord.protocol.services.queue.durable.DurableQueues;
 import akkord.protocol.services.queue.wiring.QueueServices;
 import akkord.sharding.group.FirstUse;
 import akkord.sharding.group.GroupWatch;
+import akkord.sharding.group.RegionStart;
 import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.queue.KeeperLink;
 import akkord.sharding.queue.KeeperSharding;
 import akkord.sharding.queue.KeeperSweep;
 import com.google.common.base.Suppliers;
 import com.typesafe.config.Config;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -44,6 +47,7 @@ import org.slf4j.LoggerFactory;
 final class QueuePlane {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueuePlane.class);
+    private static final Duration START_CHECK_INTERVAL = Duration.ofMillis(100);
 
     private final ActorSystem<?> system;
     private final Config config;
@@ -53,6 +57,7 @@ final class QueuePlane {
     private final CompletableFuture<Wiring> wiring = new CompletableFuture<>();
     private final int nodeId;
     private volatile boolean isInUse;
+    private volatile boolean mayHost;
 
     /** As of the last image; empty unless this node has the controller. Guarded by this. */
     private Set<String> servingProcesses = Set.of();
@@ -88,11 +93,24 @@ final class QueuePlane {
         forwardIfNobodyMay(image);
         if (!isInUse && !hasQueue(image)) return;
         isInUse = true;
+        hostIfNeeded();
+        queues().thenAccept(DurableQueues::imageChanged);
+    }
+
+    /** Lets the node take keepers once it serves. A keeper that moved here during the start would pause its queue on all nodes. */
+    void startSoon(BooleanSupplier portsOpen) {
+        RegionStart.schedule(system, START_CHECK_INTERVAL, portsOpen, () -> {
+            mayHost = true;
+            hostIfNeeded();
+        });
+    }
+
+    private void hostIfNeeded() {
+        if (!isInUse || !mayHost) return;
         region.begin().exceptionally(failure -> {
             LOG.warn("durable queues cannot be kept here: {}", failure.toString());
             return null;
         });
-        queues().thenAccept(DurableQueues::imageChanged);
     }
 
     /**
