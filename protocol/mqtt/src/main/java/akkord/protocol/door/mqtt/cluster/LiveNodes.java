@@ -5,6 +5,7 @@ import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.time.SteadyTime;
 import java.time.Duration;
 import java.util.Collection;
@@ -93,11 +94,15 @@ public final class LiveNodes implements Nodes {
     Set<Integer> reassign() {
         Set<Integer> all = new HashSet<>();
         Set<Integer> serving = new HashSet<>();
+        Set<Integer> leaving = new HashSet<>();
         for (MqttNode node : announced) {
             NodeImage image = metadata.image().nodes().get(node.getId());
             if (image != null) all.add(node.getId());
             if (image != null && image.status().serves() && isServing(node)) serving.add(node.getId());
+            if (image != null && image.status() == NodeStatus.LEAVING) leaving.add(node.getId());
         }
+        // A stopping node drops its shards several seconds before it is down.
+        if (!leaving.containsAll(serving)) serving.removeAll(leaving);
         holders = Shards.holders(all, serving);
         all.add(nodeId);
         serving.add(nodeId);
