@@ -14,7 +14,7 @@ public final class Alarm {
 
     private final Runnable ring;
     private long atMillis = NEVER;
-    private @Nullable CompletableFuture<Void> set;
+    private @Nullable CompletableFuture<Boolean> set;
 
     /** @param ring runs on a shared timer thread, so it must not block */
     public Alarm(Runnable ring) {
@@ -29,15 +29,18 @@ public final class Alarm {
         if (whenMillis >= atMillis) return;
         off();
         atMillis = whenMillis;
-        CompletableFuture<Void> next = new CompletableFuture<Void>()
-                .completeOnTimeout(null, Math.max(1, whenMillis - nowMillis), TimeUnit.MILLISECONDS);
-        next.thenRun(ring);
+        CompletableFuture<Boolean> next = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, Math.max(1, whenMillis - nowMillis), TimeUnit.MILLISECONDS);
+        next.thenAccept(isDue -> {
+            if (isDue) ring.run();
+        });
         set = next;
     }
 
     /** Cancels the alarm. Must also be called after it has rung. */
     public void off() {
-        if (set != null) set.cancel(false);
+        // Cancelling the future would build two stack traces.
+        if (set != null) set.complete(false);
         set = null;
         atMillis = NEVER;
     }

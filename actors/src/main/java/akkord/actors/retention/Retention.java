@@ -1,5 +1,8 @@
 package akkord.actors.retention;
 
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.persistence.JournalProtocol;
@@ -27,6 +30,16 @@ public final class Retention {
 
     private static final String DEFAULT_PLUGIN = "";
 
+    private record Settings(long eventBytesMin) implements Extension {}
+
+    /** Read once for a node: parsing a size would be a third of the cost of starting an actor. */
+    private static final ExtensionId<Settings> SETTINGS = new ExtensionId<>() {
+        @Override
+        public Settings createExtension(ActorSystem<?> system) {
+            return new Settings(system.settings().config().getBytes("akkord.retention.event-bytes-min"));
+        }
+    };
+
     private final ActorContext<?> actor;
     private final PersistenceId id;
     private final int eventsMax;
@@ -47,7 +60,7 @@ public final class Retention {
         this.actor = actor;
         this.id = id;
         this.eventsMax = eventsMax;
-        this.eventBytesMin = actor.getSystem().settings().config().getBytes("akkord.retention.event-bytes-min");
+        this.eventBytesMin = SETTINGS.apply(actor.getSystem()).eventBytesMin;
         this.typeBytesMax = NodeMemory.state(actor.getSystem()).limits().guaranteedBytes();
     }
 
