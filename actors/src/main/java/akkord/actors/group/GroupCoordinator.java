@@ -1,10 +1,12 @@
 package akkord.actors.group;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.persistence.typed.PersistenceId;
 import akkord.actors.gather.Gatherer;
 import akkord.actors.gather.Journaled;
+import akkord.persistence.journal.ReplicatedJournal;
 import akkord.protocol.group.DirectoryCommand.Announced;
 import akkord.protocol.group.GroupCommand;
 import java.util.Set;
@@ -26,6 +28,11 @@ public final class GroupCoordinator {
 
     static String persistenceId(String group) {
         return PREFIX + group;
+    }
+
+    /** See {@link akkord.protocol.group.GroupAccess#storedVersion}. */
+    public static long storedVersion(ActorSystem<?> system, String group) {
+        return ReplicatedJournal.get(system).highestSequenceNr(persistenceId(group));
     }
 
     /** The reverse of {@link #persistenceId}; null if the id is not a group's. */

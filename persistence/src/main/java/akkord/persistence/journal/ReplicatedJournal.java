@@ -391,6 +391,11 @@ public final class ReplicatedJournal implements Extension {
         return now == null ? 0 : now.state().heapBytes(type);
     }
 
+    /** The number of the actor's last event, as far as this node knows; 0 while the local journal is not running. */
+    public long highestSequenceNr(String persistenceId) {
+        return state().highestSequenceNr(persistenceId);
+    }
+
     /** See {@link JournalState#hasNoHistory}; false while the local journal is not running. */
     public boolean hasNoHistory(String persistenceId, long highestSequenceNr) {
         return state().hasNoHistory(persistenceId, highestSequenceNr);

@@ -30,6 +30,11 @@ public interface GroupAccess {
     /** The groups that this node coordinates. The lists of all nodes together contain each group once. */
     CompletionStage<List<GroupListing>> listHere();
 
+    /** Returns a number that grows with each stored change of the group that this node has seen, or 0 if it is unknown. Wakes no group. */
+    default long storedVersion(String group) {
+        return 0;
+    }
+
     /**
      * A view that reaches only coordinators on this node, and fails with NOT_COORDINATOR for the others. It is for requests that
      * carry no number by which a coordinator could recognise a late one (decision 10). The default suits an implementation

@@ -6,6 +6,7 @@ import akka.actor.typed.RecipientRef;
 import akka.cluster.Member;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.typed.Cluster;
+import akkord.actors.group.GroupCoordinator;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.ListParts;
 import akkord.protocol.domain.LocalRequest;
@@ -108,6 +109,11 @@ public final class GroupLink implements GroupAccess {
                         (groups, shards) -> groups.stream()
                                 .filter(group -> shards.include(GroupSharding.shardOf(group.group())))
                                 .toList());
+    }
+
+    @Override
+    public long storedVersion(String group) {
+        return GroupCoordinator.storedVersion(system, group);
     }
 
     /** Sends a command to the directory that lists {@code group}. */

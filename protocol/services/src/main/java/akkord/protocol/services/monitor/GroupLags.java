@@ -2,6 +2,7 @@ package akkord.protocol.services.monitor;
 
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupPhase;
+import akkord.protocol.group.GroupType;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeGroupResponse;
 import akkord.protocol.grpc.v1.GroupLag;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -34,17 +36,27 @@ final class GroupLags {
 
     /** The next round waits so many times as long as the last one took, so that many groups do not keep a node busy. */
     private static final int PAUSE_FACTOR = 4;
+    /** Bounds the memory of {@link #idle}. Larger groups are described for each sample. */
+    private static final int IDLE_POSITIONS_MAX = 64;
 
     private final MonitorContext context;
     private final PositionLags positions;
     private final LongSupplier nanos;
     private final Map<String, Reading> readings = new HashMap<>();
+    /** The groups without members among those of the last {@link #ofSome}. */
+    private final Map<String, Idle> idle = new HashMap<>();
+
     private CompletableFuture<List<GroupLag>> round = CompletableFuture.completedFuture(List.of());
     private List<GroupLag> latest = List.of();
     private long staleAtNanos;
 
     private record Reading(
             GroupSummary group, int members, List<ReadPosition> positions, long atNanos, boolean rests) {}
+
+    /** Taken before a group is described. The metadata counts because a deleted topic takes its offsets with it. */
+    private record Version(long ofGroup, long ofMetadata) {}
+
+    private record Idle(Reading reading, Version version) {}
 
     GroupLags(MonitorContext context, PositionLags positions, LongSupplier nanos) {
         this.context = context;
@@ -100,13 +112,36 @@ final class GroupLags {
                 .thenComposeAsync(read -> measure(List.copyOf(readings.values())), context.thread());
     }
 
-    /** Measures some of this node's groups, and wakes no others. A group that does not answer is left out. */
+    /** Measures some of this node's groups, and wakes only those that may have changed. A group that does not answer is left out. */
     CompletableFuture<List<GroupLag>> ofSome(List<String> groups) {
+        idle.keySet().retainAll(Set.copyOf(groups));
         List<Reading> answered = new ArrayList<>();
-        return inLanes(groups, group -> context.inTime(() -> describe(group))
+        Map<String, Version> due = new HashMap<>();
+        for (String group : groups) {
+            Version version = new Version(
+                    context.groupVersion().applyAsLong(group),
+                    context.metadata().image().version());
+            Idle last = idle.get(group);
+            if (last != null && last.version.equals(version)) answered.add(last.reading);
+            else due.put(group, version);
+        }
+        return inLanes(List.copyOf(due.keySet()), group -> context.inTime(() -> describe(group))
                         .thenAcceptAsync(
-                                answer -> answer.map(this::reading).ifPresent(answered::add), context.thread()))
+                                answer -> answer.map(this::reading).ifPresent(reading -> {
+                                    answered.add(reading);
+                                    keepIfIdle(reading, Objects.requireNonNull(due.get(group)));
+                                }),
+                                context.thread()))
                 .thenComposeAsync(read -> measure(answered), context.thread());
+    }
+
+    /** A share group's positions are stored by its keepers, so its version does not cover them. */
+    private void keepIfIdle(Reading reading, Version version) {
+        if (version.ofGroup > 0
+                && reading.members() == 0
+                && reading.positions().size() <= IDLE_POSITIONS_MAX
+                && !reading.group().getType().equals(GroupType.SHARE.text()))
+            idle.put(reading.group().getName(), new Idle(reading, version));
     }
 
     private static CompletableFuture<Void> inLanes(List<String> due, Function<String, CompletableFuture<Void>> read) {

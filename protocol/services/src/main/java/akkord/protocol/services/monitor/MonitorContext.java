@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param disks the node's folders without their replicas
  * @param groupsHere the groups that this node coordinates
+ * @param groupVersion see {@link akkord.protocol.group.GroupAccess#storedVersion}
  * @param peers the same service on another node
  * @param thread runs one task at a time
  */
@@ -38,6 +40,7 @@ public record MonitorContext(
         Supplier<List<FolderUsage>> disks,
         Supplier<CompletionStage<List<GroupListing>>> groupsHere,
         Function<DescribeGroupRequest, CompletionStage<DescribeGroupResponse>> describeGroup,
+        ToLongFunction<String> groupVersion,
         Function<NodeImage, Monitor> peers,
         Executor thread,
         MonitorSettings settings) {

@@ -333,6 +333,7 @@ public final class CoreServices implements ServiceModule {
                         new FolderCalls(context.forCluster())::disks,
                         () -> context.groups().listHere(),
                         groups::describe,
+                        group -> context.groups().storedVersion(group),
                         peers::of,
                         system.dispatchers().lookup(DispatcherSelector.fromConfig(MonitorService.DISPATCHER)),
                         MonitorSettings.from(system.settings().config().getConfig("akkord.metrics"))),

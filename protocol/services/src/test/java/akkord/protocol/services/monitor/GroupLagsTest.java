@@ -43,6 +43,7 @@ class GroupLagsTest implements MetadataCache {
             null,
             this::listed,
             this::describe,
+            group -> offsets.get(group),
             null,
             Runnable::run,
             MonitorSettings.from(ConfigFactory.parseString("resting-groups-asked-max = 2")
@@ -90,6 +91,36 @@ class GroupLagsTest implements MetadataCache {
         });
     }
 
+    @Test
+    void graphsWakeAnIdleGroupOnlyAfterItHasChanged() {
+        offsets.putAll(Map.of("a", 1L, "b", 1L));
+        sampledOffsets();
+
+        assertThat(sampledOffsets()).containsExactly(1L, 1L);
+        assertThat(asked).isEmpty();
+
+        offsets.put("b", 2L);
+        assertThat(sampledOffsets()).containsExactlyInAnyOrder(1L, 2L);
+        assertThat(asked).containsExactly("b");
+    }
+
+    @Test
+    void graphsAlwaysAskShareGroupsAndGroupsOfAnUnknownVersion() {
+        offsets.putAll(Map.of("shared", 1L, "unknown", 0L));
+        sampledOffsets();
+
+        sampledOffsets();
+
+        assertThat(asked).containsExactlyInAnyOrder("shared", "unknown");
+    }
+
+    private List<Long> sampledOffsets() {
+        asked.clear();
+        return lags.ofSome(List.copyOf(offsets.keySet())).join().stream()
+                .map(lag -> lag.getTopics(0).getPositions(0).getOffset())
+                .toList();
+    }
+
     private List<String> askedAfter(int seconds) {
         nanos += TimeUnit.SECONDS.toNanos(seconds);
         asked.clear();
@@ -107,7 +138,9 @@ class GroupLagsTest implements MetadataCache {
         asked.add(in.getName());
         if (silent.contains(in.getName())) throw new RefusedException(ErrorCode.NOT_COORDINATOR, "it has moved");
         return CompletableFuture.completedFuture(DescribeGroupResponse.newBuilder()
-                .setGroup(GroupSummary.newBuilder().setName(in.getName()))
+                .setGroup(GroupSummary.newBuilder()
+                        .setName(in.getName())
+                        .setType(in.getName().equals("shared") ? "share" : "classic"))
                 .addOffsets(GroupOffset.newBuilder().setTopic("t").setOffset(offsets.get(in.getName())))
                 .build());
     }
