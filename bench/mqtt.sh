@@ -1,18 +1,23 @@
 # shellcheck shell=bash
-# Sourced by `run`: MQTT clients at one node, and at Mosquitto if MOSQUITTO names its program.
+# Sourced by `run`: MQTT clients at one node or three, and at Mosquitto if MOSQUITTO names its program.
 
 MQTT_MESSAGES="${MQTT_MESSAGES:-300000}"   # messages or deliveries in each run
 MQTT_CASES="${MQTT_CASES:-publish fan-out fan-in clean sessions}"   # see akkord/Mqtt.java
 MQTT_CLIENTS="${MQTT_CLIENTS:-10000}"      # idle connections; needs as many open files
 MQTT_DEVICES="${MQTT_DEVICES:-100000}"     # offline sessions, each with a retained message; 0 leaves that case out
 
+mqtt_cpu() { # process ids in one word
+  local pid
+  for pid in $1; do cpu_seconds "$pid"; done | awk '{ sum += $1 } END { print sum }'
+}
+
 # A case runs twice. Only the first run of the first case meets a node that has served nothing yet.
-mqtt_case() { # broker, pid, case
+mqtt_case() { # broker, its process ids in one word, case
   local before run
   for run in cold warm; do
-    before="$(cpu_seconds "$2")"
+    before="$(mqtt_cpu "$2")"
     client Mqtt "$MQTT_PORT" "$3" "$MQTT_MESSAGES" >>"$WORK/mqtt-$1-$3-$run-rate"
-    awk -v before="$before" -v after="$(cpu_seconds "$2")" -v n="$MQTT_MESSAGES" \
+    awk -v before="$before" -v after="$(mqtt_cpu "$2")" -v n="$MQTT_MESSAGES" \
       'BEGIN { printf "%.1f\n", (after - before) * 1e6 / n }' >>"$WORK/mqtt-$1-$3-$run-cpu"
   done
 }
@@ -88,4 +93,32 @@ mqtt() {
   result "MQTT, CPU for $MQTT_DEVICES devices that connect, subscribe, retain and leave" s "$WORK/mqtt-fleet-cpu"
   for name in heap cache log; do result "MQTT, $name with those devices" MiB "$WORK/mqtt-fleet-$name"; done
   result "MQTT, CPU for a start with those devices" s "$WORK/mqtt-fleet-start"
+}
+
+mqtt_cluster() {
+  local round node ports name run
+  for ((round = 1; round <= ROUNDS; round++)); do
+    say "mqtt-cluster: round $round of $ROUNDS"
+    three_ports
+    read -ra ports <<<"0 $(free_ports 3)"
+    for node in 1 2 3; do
+      : >"$WORK/cluster-$node.log"
+      AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} -Dakkord.mqtt.port=${ports[node]} -Dbroker.default.replication.factor=3" start_one_of akkord "$node"
+    done
+    for node in 1 2 3; do await_line "${NODES[node]}" '^akkord: node .* ready' "$WORK/cluster-$node.log"; done
+    sleep "$IDLE_SECONDS" # the nodes finish their start
+    MQTT_PORT="${ports[1]},${ports[2]},${ports[3]}"
+    for name in $MQTT_CASES; do mqtt_case three "${NODES[*]:1:3}" "$name"; done
+    client Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS" </dev/null >/dev/null
+    client Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS" </dev/null >>"$WORK/mqtt-three-reconnect"
+    for node in 1 2 3; do end 9 "${NODES[node]}"; done
+    rm -rf "$WORK/data"
+  done
+  for name in $MQTT_CASES; do
+    for run in cold warm; do
+      result "MQTT on three nodes, $name, $run" messages/s "$WORK/mqtt-three-$name-$run-rate"
+      result "  CPU of all nodes for a message" µs "$WORK/mqtt-three-$name-$run-cpu"
+    done
+  done
+  result "MQTT on three nodes, $MQTT_CLIENTS clients reconnect" s "$WORK/mqtt-three-reconnect"
 }

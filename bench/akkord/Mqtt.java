@@ -10,11 +10,12 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
 /**
- * MQTT 3.1.1 clients on one thread, for any broker. Messages have 100 bytes.
+ * MQTT 3.1.1 clients on one thread, for any broker. Messages have 100 bytes. With several ports, separated by commas, the clients take them in turn.
  *
  * <pre>
  * Mqtt PORT publish MESSAGES     100 publishers at QoS 1, each with one message outstanding; prints messages a second
@@ -39,7 +40,8 @@ public final class Mqtt {
     private static final int UNDELIVERED_MAX = 500;
 
     private final Selector selector = Selector.open();
-    private final InetSocketAddress server;
+    private final int[] ports;
+    private int connections;
     private final long[] received = new long[16];
     private final ByteBuffer acknowledgements = ByteBuffer.allocate(4096);
     private final Queue<Client> idlePublishers = new ArrayDeque<>();
@@ -62,6 +64,7 @@ public final class Mqtt {
             message = filter == null ? packet(0x32, text("load/" + id), new byte[] {0, 1}, PAYLOAD)
                     : packet(0x33, text(id + "/state"), new byte[] {0, 2}, PAYLOAD);
             channel.configureBlocking(false).register(selector, SelectionKey.OP_CONNECT, this);
+            InetSocketAddress server = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[connections++ % ports.length]);
             if (channel.setOption(StandardSocketOptions.TCP_NODELAY, true).connect(server)) greet();
         }
 
@@ -98,12 +101,12 @@ public final class Mqtt {
         }
     }
 
-    private Mqtt(int port) throws IOException {
-        server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    private Mqtt(String ports) throws IOException {
+        this.ports = Arrays.stream(ports.split(",")).mapToInt(Integer::parseInt).toArray();
     }
 
     public static void main(String[] arguments) throws IOException {
-        Mqtt load = new Mqtt(Integer.parseInt(arguments[0]));
+        Mqtt load = new Mqtt(arguments[0]);
         int count = Integer.parseInt(arguments[2]);
         switch (arguments[1]) {
             case "publish" -> load.publish(count, false);
