@@ -44,12 +44,15 @@ public record PeerPorts(ActorSystem<?> system, DoorSecurity security) {
 
     /** @param special applies additional channel settings */
     public GrpcClientSettings of(NodeImage node, UnaryOperator<NettyChannelBuilder> special) {
-        String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
-        return GrpcClientSettings.usingServiceDiscovery(host, new NodeDiscovery(node), system)
+        return GrpcClientSettings.usingServiceDiscovery(bracketedHost(node), new NodeDiscovery(node), system)
                 .withDefaultPort(node.grpcPort())
                 .withTls(false)
                 .withCallCredentials(new NodeToken(security.listener()))
                 .withChannelBuilderOverrides(channel -> special.apply(prepared(channel)));
+    }
+
+    static String bracketedHost(NodeImage node) {
+        return node.host().contains(":") ? "[" + node.host() + "]" : node.host();
     }
 
     /** The same TLS and authentication, for a channel of grpc-java. */

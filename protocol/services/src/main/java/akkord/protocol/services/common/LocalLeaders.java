@@ -50,6 +50,18 @@ public final class LocalLeaders {
         return view.role() == PartitionView.Role.LEADER && isOfPresentTopic(view) ? local : null;
     }
 
+    /** Returns the partition's view if this node leads it and knows that the view has all committed records; otherwise null. */
+    public @Nullable PartitionView confirmedView(TopicPartition partition) {
+        LocalPartition local = find(partition);
+        if (local == null) return null;
+        PartitionView view = local.view();
+        return view.role() == PartitionView.Role.LEADER
+                        && view.knowsCommittedEnd()
+                        && local.lease().confirms(view)
+                ? view
+                : null;
+    }
+
     /** Returns this node's replica in any role, or null. */
     public @Nullable LocalPartition replica(TopicPartition partition) {
         return partitions.contains(partition) ? partitions.find(partition) : null;

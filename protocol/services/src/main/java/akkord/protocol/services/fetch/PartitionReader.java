@@ -11,6 +11,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
 import akkord.protocol.grpc.v1.PartitionFetch;
@@ -29,6 +30,7 @@ import akkord.protocol.services.common.LocalLeaders;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
@@ -123,6 +125,27 @@ final class PartitionReader {
         } catch (RefusedException refused) {
             return refused(from, refused.refusal());
         }
+    }
+
+    /** See {@link RemoteFetch#endsNow}. */
+    Optional<FetchResponse> endsNow(FetchRequest request) {
+        Isolation isolation = Isolation.of(request);
+        RecordForm form = RecordForm.of(request);
+        FetchResponse.Builder response = FetchResponse.newBuilder();
+        for (PartitionFetch fetch : request.getPartitionsList()) {
+            TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
+            PartitionView view = led.confirmedView(partition);
+            if (view == null) return Optional.empty();
+            long end = isolation.end(view);
+            PartitionRead read = read(
+                    new FetchPosition(partition, view.topicId(), end, end, end, isolation, form),
+                    0,
+                    false,
+                    bytes -> {});
+            if (read.refusal() != null || read.records() == null) return Optional.empty();
+            response.addPartitions(read.records());
+        }
+        return Optional.of(response.build());
     }
 
     /** Reads up to the end, if that takes no decoding and no object store. Returns null otherwise, and after any failure: call {@link #read} then. */

@@ -24,7 +24,6 @@ import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
-import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.services.common.GrpcStatuses;
 import akkord.protocol.services.common.LeaderWatch;
@@ -85,16 +84,14 @@ public final class RemoteFetch implements Fetch {
         return led.find(partition) != null;
     }
 
-    /** Returns the partition's view if this node leads it and knows that the view has all committed records; otherwise null. */
+    /** See {@link LocalLeaders#confirmedView}. */
     public @Nullable PartitionView confirmedView(TopicPartition partition) {
-        LocalPartition local = led.find(partition);
-        if (local == null) return null;
-        PartitionView view = local.view();
-        return view.role() == PartitionView.Role.LEADER
-                        && view.knowsCommittedEnd()
-                        && local.lease().confirms(view)
-                ? view
-                : null;
+        return led.confirmedView(partition);
+    }
+
+    /** Answers a fetch from the latest offsets until the ends, on the caller's thread. Empty if it would fail or wait for any partition. */
+    public Optional<FetchResponse> endsNow(FetchRequest request) {
+        return here.reads.reader.endsNow(request);
     }
 
     /** Follows the request's one partition, which this node {@link #leads}, until an error. No callback runs inside this call. */

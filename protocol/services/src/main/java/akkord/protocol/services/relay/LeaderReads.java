@@ -1,7 +1,12 @@
 package akkord.protocol.services.relay;
 
+import akka.NotUsed;
+import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchClient;
+import akkord.protocol.grpc.v1.FetchRequest;
+import akkord.protocol.grpc.v1.FetchResponse;
+import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryClient;
 import akkord.protocol.grpc.v1.RelayClient;
@@ -11,6 +16,10 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.access.PeerClients;
 import akkord.protocol.services.access.PeerPorts;
+import akkord.protocol.services.access.ShortCalls;
+import akkord.protocol.services.fetch.RemoteFetch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** The reading services of other nodes: relayed once all nodes have the service {@code Relay}, and called directly until then. */
 public final class LeaderReads {
@@ -23,10 +32,17 @@ public final class LeaderReads {
     private final PeerClients<RelayClient> relays;
     private final PeerClients<FetchClient> fetches;
     private final PeerClients<QueryClient> queries;
+    private final ShortCalls<FetchRequest, FetchResponse> ends;
 
     public LeaderReads(PeerPorts ports, MetadataCache metadata) {
         this.ports = ports;
         this.metadata = metadata;
+        ends = new ShortCalls<>(
+                ports.system(),
+                () -> metadata.image().featureLevel(),
+                "log-ends",
+                FetchRequest.class,
+                FetchResponse.class);
         // No size limits: the leader limits its responses, as for its own clients.
         relays = new PeerClients<>(
                 ports, RelayClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
@@ -43,7 +59,30 @@ public final class LeaderReads {
 
     /** As {@link #fetch}, for the records that this node reads for itself. */
     public Fetch ownFetch(NodeImage leader) {
-        return isRelayed() ? relayed(leader, true) : fetches.of(leader);
+        Fetch grpc = isRelayed() ? relayed(leader, true) : fetches.of(leader);
+        return new Fetch() {
+            @Override
+            public CompletionStage<FetchResponse> fetch(FetchRequest request) {
+                return asksOnlyForEnds(request) ? ends.call(leader, request, grpc::fetch) : grpc.fetch(request);
+            }
+
+            @Override
+            public Source<FetchResponse, NotUsed> fetchStream(FetchRequest request) {
+                return grpc.fetchStream(request);
+            }
+        };
+    }
+
+    /** Starts to tell other nodes where this node's logs end. MQTT asks for that before each write. */
+    public void serveEnds(RemoteFetch here) {
+        ends.serve(request ->
+                CompletableFuture.completedFuture(here.endsNow(request).orElseThrow()));
+    }
+
+    private static boolean asksOnlyForEnds(FetchRequest request) {
+        for (PartitionFetch partition : request.getPartitionsList())
+            if (!partition.getStart().hasLatest()) return false;
+        return request.getUntilEnd();
     }
 
     public Query query(NodeImage leader) {

@@ -54,6 +54,7 @@ public final class ServiceParts {
                 system, leaders::fetch, context.metadata(), context.leaders(), settings.fetch(), Pool.IN_FLIGHT);
         ownFetch = new RemoteFetch(
                 system, leaders::ownFetch, context.metadata(), context.leaders(), settings.fetch(), Pool.OWN_READS);
+        leaders.serveEnds(ownFetch);
         writing = new ProduceContext(
                 context.metadata(),
                 context.leaders(),

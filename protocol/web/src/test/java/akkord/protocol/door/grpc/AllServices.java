@@ -14,10 +14,11 @@ import java.util.concurrent.CompletionStage;
 final class AllServices {
 
     final CoreServices core;
+    final ServiceParts parts;
     private final OwnServices forDoors;
 
     AllServices(ActorSystem<?> system, DoorContext context) {
-        ServiceParts parts = new ServiceParts(system, context, this::forDoors);
+        parts = new ServiceParts(system, context, this::forDoors);
         core = new CoreServices(parts, new QueueServices(parts));
         forDoors = core.collect(new MirrorServices(parts), new SqlServices(parts));
     }

@@ -17,6 +17,7 @@ import akkord.protocol.partition.LeaderLease;
 import akkord.protocol.partition.PartitionView;
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class FetchCallsTest extends DoorCalls {
@@ -113,6 +114,24 @@ class FetchCallsTest extends DoorCalls {
                 .isEqualTo(1);
         assertRefused(refusedFetch(from("paused", 0, offset(5))), Code.UNAVAILABLE, "paused or cut off");
         assertRefused(refusedFetch(from("paused", 0, latest())), Code.UNAVAILABLE, "paused or cut off");
+        assertThat(endsNow(from("paused", 0, latest()))).isEmpty();
+    }
+
+    @Test
+    void theEndsThatALeaderGivesAtOnceAreThoseOfAFetch() {
+        for (int i = 0; i < 3; i++) produce(one("bounded", "v" + i));
+        FetchRequest ends = from("bounded", 0, latest()).toBuilder()
+                .setUntilEnd(true)
+                .setWithLeaderEpochs(true)
+                .setWithEpochEnds(true)
+                .build();
+
+        assertThat(endsNow(ends)).contains(fetch(ends));
+        assertThat(endsNow(from("bounded", 99, latest()))).isEmpty();
+    }
+
+    private Optional<FetchResponse> endsNow(FetchRequest request) {
+        return new AllServices(door.system, door.node.context()).parts.fetch.endsNow(request);
     }
 
     /** What was acknowledged by the leader before is part of what there is. */

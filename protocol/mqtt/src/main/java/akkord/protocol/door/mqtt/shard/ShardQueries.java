@@ -5,9 +5,11 @@ import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttClient;
 import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
+import akkord.protocol.grpc.v1.ReadMqttShardsResponse;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.access.PeerClients;
 import akkord.protocol.services.access.PeerPorts;
+import akkord.protocol.services.access.ShortCalls;
 import akkord.protocol.time.Stages;
 import akkord.protocol.time.SteadyTime;
 import com.google.common.collect.Maps;
@@ -27,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Sends queries to the nodes that hold their shards, and retries while a shard moves or loads. Any thread. */
@@ -41,17 +44,29 @@ public final class ShardQueries {
     private final HeldShards held;
     private final IntFunction<Optional<NodeImage>> otherHolder;
     private final PeerClients<MqttClient> peers;
+    private final ShortCalls<ReadMqttShardsRequest, ReadMqttShardsResponse> shortCalls;
     private final long timeoutMillis;
     private final Executor executor;
     private volatile boolean isClosed;
 
     /** @param otherHolder gives a shard's node, unless that is this one */
     public ShardQueries(
-            HeldShards held, IntFunction<Optional<NodeImage>> otherHolder, PeerPorts ports, Duration timeout) {
+            HeldShards held,
+            IntFunction<Optional<NodeImage>> otherHolder,
+            PeerPorts ports,
+            IntSupplier featureLevel,
+            Duration timeout) {
         this.held = held;
         this.otherHolder = otherHolder;
         peers = new PeerClients<>(
                 ports, MqttClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
+        shortCalls = new ShortCalls<>(
+                ports.system(),
+                featureLevel,
+                "mqtt-shard-reads",
+                ReadMqttShardsRequest.class,
+                ReadMqttShardsResponse.class);
+        shortCalls.serve(held::read);
         timeoutMillis = timeout.toMillis();
         executor = ports.system().executionContext();
     }
@@ -123,14 +138,21 @@ public final class ShardQueries {
                 .putShards(shard, offset));
         Map<Integer, MqttShardPage> pages = new ConcurrentHashMap<>();
         List<CompletableFuture<Void>> calls = new ArrayList<>();
-        byNode.forEach((node, part) -> calls.add(
-                (node.isEmpty() ? held.read(part.build()) : peers.of(node.get()).readShards(part.build()))
+        byNode.forEach(
+                (node, part) -> calls.add((node.isEmpty() ? held.read(part.build()) : read(node.get(), part.build()))
                         .thenAccept(response -> pages.putAll(response.getPagesMap()))
                         .toCompletableFuture()));
         CompletableFuture<Void> all = CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
                 .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS);
         failIfMoved(all, () -> !targets(request).equals(targets));
         return all.thenApply(answered -> pages);
+    }
+
+    private CompletionStage<ReadMqttShardsResponse> read(NodeImage holder, ReadMqttShardsRequest request) {
+        MqttClient grpc = peers.of(holder);
+        boolean isLikelyLarge =
+                request.hasRetainedTopic() || !request.getAfter().isEmpty();
+        return isLikelyLarge ? grpc.readShards(request) : shortCalls.call(holder, request, grpc::readShards);
     }
 
     /** By shard: the node to ask, unless it is this one. */
