@@ -72,7 +72,7 @@ public final class LiveNodes implements Nodes {
 
     @Override
     public boolean looksAfter(int shard) {
-        return shard == Shards.COMMON ? isDeputy() : holds(shard);
+        return shard == Shards.COMMON ? isDeputy() : holds(shard) && !isHandingOver();
     }
 
     /** Whether the other nodes send this one their queries for the shard. Every node holds the common shard. */
@@ -115,6 +115,25 @@ public final class LiveNodes implements Nodes {
     boolean isDeputy() {
         for (MqttNode node : announced) if (node.getId() < nodeId && isAlive(node)) return false;
         return true;
+    }
+
+    /** As {@link #isDeputy}, but a stopping node hands this job on at once. Two nodes that both do it for a moment only repeat messages. */
+    boolean feedsSharedSubscriptions() {
+        if (isLeavingOrDown(nodeId)) return !isHandingOver() && isDeputy();
+        for (MqttNode node : announced)
+            if (node.getId() < nodeId && isAlive(node) && !isLeavingOrDown(node.getId())) return false;
+        return true;
+    }
+
+    /** Whether this node stops while another stays. That one may publish this node's wills before the next {@link #reassign} here. */
+    private boolean isHandingOver() {
+        return isLeavingOrDown(nodeId)
+                && announced.stream().anyMatch(node -> isServing(node) && !isLeavingOrDown(node.getId()));
+    }
+
+    private boolean isLeavingOrDown(int id) {
+        NodeImage image = metadata.image().nodes().get(id);
+        return image != null && (image.status() == NodeStatus.LEAVING || image.status() == NodeStatus.DOWN);
     }
 
     void forgetReturnedNodes() {

@@ -88,7 +88,7 @@ public final class SharedSubscriptions {
         hasSwept = true;
         inUse = Set.copyOf(starts.keySet());
         if (before == null) return true;
-        if (!nodes.isDeputy()) {
+        if (!nodes.feedsSharedSubscriptions()) {
             close();
             return false;
         }

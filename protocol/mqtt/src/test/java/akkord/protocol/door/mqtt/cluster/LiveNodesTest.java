@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which nodes hold the shards, as node 1 sees it. */
+/** Which nodes hold the shards, and which feeds the shared subscriptions. */
 class LiveNodesTest implements MetadataCache {
 
     private final Map<Integer, NodeImage> nodes = new HashMap<>();
@@ -36,16 +37,51 @@ class LiveNodesTest implements MetadataCache {
         assertThat(holders(LEAVING, LEAVING, LEAVING)).isEqualTo(holders(UP, UP, UP));
     }
 
-    private List<Integer> holders(NodeStatus... statuses) {
+    @Test
+    void oneNodeFeedsTheSharedSubscriptionsAndHandsThemOnWhenItStops() {
+        assertThat(feeders(UP, UP, UP)).containsExactly(1);
+        assertThat(feeders(LEAVING, UP, UP)).containsExactly(2);
+        assertThat(feeders(DOWN, UP, UP)).containsExactly(2);
+        assertThat(feeders(NodeStatus.UNREACHABLE, UP, UP)).containsExactly(1);
+        assertThat(feeders(LEAVING, LEAVING, LEAVING)).containsExactly(1);
+    }
+
+    @Test
+    void aStoppingNodeLeavesWillsToItsSuccessorsEvenBeforeItsNextSweep() {
+        LiveNodes first = viewOf(1, UP, UP);
+        first.reassign();
+
+        setStatuses(LEAVING, UP);
+        assertThat(Shards.SPREAD).noneMatch(first::looksAfter);
+
+        setStatuses(LEAVING, DOWN);
+        assertThat(Shards.SPREAD).anyMatch(first::looksAfter);
+    }
+
+    private List<Integer> feeders(NodeStatus... statuses) {
+        return Stream.of(1, 2, 3)
+                .filter(id -> viewOf(id, statuses).feedsSharedSubscriptions())
+                .toList();
+    }
+
+    private void setStatuses(NodeStatus... statuses) {
         for (int id = 1; id <= statuses.length; id++)
             nodes.put(id, new NodeImage(id, "life", "127.0.0.1", 1, 2, 3, null, "test", statuses[id - 1]));
+    }
+
+    private LiveNodes viewOf(int nodeId, NodeStatus... statuses) {
+        setStatuses(statuses);
         List<MqttNode> announced = nodes.values().stream()
                 .map(node -> MqttNode.newBuilder()
                         .setId(node.id())
                         .setEpoch(node.epoch())
                         .build())
                 .toList();
-        LiveNodes live = new LiveNodes(1, this, Duration.ZERO, announced);
+        return new LiveNodes(nodeId, this, Duration.ofHours(1), announced);
+    }
+
+    private List<Integer> holders(NodeStatus... statuses) {
+        LiveNodes live = viewOf(1, statuses);
         live.reassign();
         return Shards.SPREAD.stream()
                 .map(shard -> live.otherHolder(shard).map(NodeImage::id).orElse(1))
