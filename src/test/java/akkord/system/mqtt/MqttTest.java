@@ -759,6 +759,23 @@ class MqttTest {
     }
 
     @Test
+    void manyFiltersWithoutAPlusGetEachRetainedMessageOnceAndThenLiveOnes() {
+        MqttSocket client = connect(client(""));
+        for (String number : numbers(400)) client.publish("meters/" + number, number, 0, true);
+        Bytes filters = Bytes.of().two(1).add(0);
+        for (String number : numbers(300))
+            filters.text("meters/" + number + (number.endsWith("7") ? "/#" : ""))
+                    .add(0);
+        client.publish("meters", "all are stored", 1, false);
+
+        assertThat(client.write(filters.packet(0x82)).response().codes).containsOnly(0);
+
+        assertThat(client.payloads(300)).containsExactlyInAnyOrderElementsOf(numbers(300));
+        client.publish("meters/5", "live", 0, false);
+        assertThat(client.payloads(1)).containsExactly("live");
+    }
+
+    @Test
     void aUserPropertyDoesNotBecomeTheCheckedUserIdOfAQueuesMessage() throws Exception {
         node.run("queue", "create", "signed").succeeded();
         admin.call(

@@ -50,6 +50,8 @@ final class Subscriptions {
 
     /** So many filters with a {@code +} share one {@link RetainedSearch}. */
     private static final int SHARED_SEARCH_MIN = 8;
+    /** The same for other filters, which would each take a round trip. Fewer get their messages in the order of subscribing. */
+    private static final int SHARED_LOOKUP_MIN = 64;
     /** Bounds the filters that are sent with each query of a search. */
     private static final int SHARED_SEARCH_CHARS_MAX = 64 << 10;
 
@@ -326,18 +328,17 @@ final class Subscriptions {
 
     private RetainedSearch nextSearch() {
         Subscription first = retainedDue.values().iterator().next();
-        List<Subscription> all = List.of(first);
-        if (first.filter.contains("+")) {
-            List<Subscription> wide = new ArrayList<>();
-            int chars = 0;
-            for (Subscription each : retainedDue.values()) {
-                if (!each.filter.contains("+")) continue;
-                wide.add(each);
-                chars += each.filter.length();
-                if (chars >= SHARED_SEARCH_CHARS_MAX) break;
-            }
-            if (wide.size() >= SHARED_SEARCH_MIN) all = wide;
+        boolean isWide = first.filter.contains("+");
+        List<Subscription> alike = new ArrayList<>();
+        int chars = 0;
+        for (Subscription each : retainedDue.values()) {
+            if (each.filter.contains("+") != isWide) continue;
+            alike.add(each);
+            chars += each.filter.length();
+            if (chars >= SHARED_SEARCH_CHARS_MAX) break;
         }
+        List<Subscription> all =
+                alike.size() >= (isWide ? SHARED_SEARCH_MIN : SHARED_LOOKUP_MIN) ? alike : List.of(first);
         for (Subscription each : all) retainedDue = SmallMaps.without(retainedDue, each.filter);
         searchPosition = position();
         return new RetainedSearch(all);

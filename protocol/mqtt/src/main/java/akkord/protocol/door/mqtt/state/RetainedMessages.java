@@ -17,6 +17,9 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
@@ -67,19 +70,25 @@ public final class RetainedMessages {
         }
     };
 
-    /** Some filters, prepared for the searches of several shards. A single one skips topics; several share one pass over all. */
+    /** Some filters, prepared for the searches of several shards. Several with a {@code +} share one pass over all topics; others skip topics. */
     public static final class Matcher {
         private final FilterTrie<String> trie = new FilterTrie<>(FilterSyntax.MQTT);
         private final @Nullable List<String> levels;
+        /** The first key of each filter, if each matches one range of keys. A search then skips the gaps between them. */
+        private final NavigableSet<String> starts = new TreeSet<>();
 
         public Matcher(List<String> filters) {
             levels = filters.size() == 1 ? TopicFilters.levels(filters.get(0)) : null;
-            if (levels == null) filters.forEach(filter -> trie.add(filter, filter));
+            if (levels != null) return;
+            filters.forEach(filter -> trie.add(filter, filter));
+            if (filters.stream().anyMatch(filter -> filter.contains("+") || filter.equals("#"))) return;
+            for (String filter : filters) starts.add(key(filter.replace("/#", "")));
         }
 
         private @Nullable String skip(String key) {
             if (levels != null) return RetainedMessages.skip(levels, key);
-            return trie.matchesAny(topic(key)) ? null : key + SEPARATOR;
+            if (trie.matchesAny(topic(key))) return null;
+            return starts.isEmpty() ? key + SEPARATOR : Objects.requireNonNullElse(starts.higher(key), "");
         }
     }
 

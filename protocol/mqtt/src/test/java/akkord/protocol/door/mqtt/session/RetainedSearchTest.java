@@ -12,7 +12,10 @@ import akkord.protocol.grpc.v1.MqttStoredSubscription;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RetainedSearchTest {
@@ -25,9 +28,7 @@ class RetainedSearchTest {
                 .toList();
         for (int number = 0; number < DEVICES; number++) {
             String topic = "fleet/" + number + "/alarm" + number % 2000;
-            shards.get(Shards.of(topic) - 1)
-                    .set(new RetainedMessage(
-                            new Message(topic, ByteString.copyFromUtf8("1"), 0, true, Message.Properties.NONE, ""), 0));
+            shards.get(Shards.of(topic) - 1).set(retained(topic));
         }
         List<Subscription> subscriptions = IntStream.range(0, 1000)
                 .mapToObj(number -> new Subscription(MqttStoredSubscription.newBuilder()
@@ -53,5 +54,59 @@ class RetainedSearchTest {
 
         assertThat(search.isDone()).isTrue();
         assertThat(topics).hasSize(DEVICES / 2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void filtersThatShareASearchFindWhatEachFindsAlone() {
+        Random random = new Random(1);
+        for (int round = 0; round < 500; round++) {
+            RetainedMessages shard =
+                    shardWith(Stream.generate(() -> name(random)).limit(20));
+            List<String> filters = Stream.generate(() -> random.nextInt(20) == 0
+                            ? List.of("#", "/#", "+").get(random.nextInt(3))
+                            : name(random) + (random.nextBoolean() ? "/#" : ""))
+                    .limit(4)
+                    .toList();
+
+            assertThat(keys(shard, filters))
+                    .as("%s", filters)
+                    .isEqualTo(filters.stream()
+                            .flatMap(filter -> keys(shard, List.of(filter)).stream())
+                            .distinct()
+                            .sorted()
+                            .toList());
+        }
+    }
+
+    @Test
+    void filtersWithoutAPlusSkipTheTopicsBetweenThem() {
+        RetainedMessages shard = shardWith(IntStream.range(0, 5000).mapToObj(number -> "fleet/" + number));
+
+        assertThat(keys(shard, List.of("fleet/1", "fleet/3000/#", "fleet/999"))).hasSize(3);
+    }
+
+    private static String name(Random random) {
+        String name = random.ints(1 + random.nextInt(3), 0, 5)
+                .mapToObj(List.of("", "a", "a!", "ab", "$a")::get)
+                .collect(Collectors.joining("/"));
+        return name.isEmpty() ? "b" : name;
+    }
+
+    private static RetainedMessages shardWith(Stream<String> topics) {
+        RetainedMessages shard = new RetainedMessages(HeapTable::new);
+        topics.forEach(topic -> shard.set(retained(topic)));
+        return shard;
+    }
+
+    private static RetainedMessage retained(String topic) {
+        return new RetainedMessage(
+                new Message(topic, ByteString.copyFromUtf8("1"), 0, true, Message.Properties.NONE, ""), 0);
+    }
+
+    /** The keys of a search that needs only one page. */
+    private static List<String> keys(RetainedMessages shard, List<String> filters) {
+        var page = shard.search(new RetainedMessages.Matcher(filters), "");
+        assertThat(page.hasScannedTo()).isFalse();
+        return page.getEntriesList().stream().map(entry -> entry.getKey()).toList();
     }
 }
