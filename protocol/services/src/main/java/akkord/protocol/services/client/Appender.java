@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,11 @@ public final class Appender<S> {
             return 0;
         }
 
+        /** Returns a timer that bounds the next batch's wait for the senders of a stored batch, or null for no wait (decision 121). */
+        default @Nullable CompletableFuture<Void> linger(long batchNanos) {
+            return null;
+        }
+
         /** The {@link Fence} of an admitted batch, which can only fail as a whole. */
         default Fence fence(TopicPartition partition, List<Write<S>> batch) {
             return Fence.NONE;
@@ -90,6 +97,9 @@ public final class Appender<S> {
     /** A line is used only inside the map's compute methods, which lock it. */
     private final Map<TopicPartition, WriteLine<Write<S>>> lines = new ConcurrentHashMap<>();
 
+    /** The timers of the lines that wait for more writes. */
+    private final Map<TopicPartition, CompletableFuture<Void>> lingering = new ConcurrentHashMap<>();
+
     public Appender(Store store, Gate<S> gate, long batchBytesMax, AfterFailure afterFailure, Executor executor) {
         this.store = store;
         this.gate = gate;
@@ -105,36 +115,36 @@ public final class Appender<S> {
             WriteLine<Write<S>> line = busy == null ? new WriteLine<>(batchBytesMax) : busy;
             line.add(new Write<>(sender, records, callback), bytes);
             // On another thread, so that the caller's next writes can join the batch.
-            if (busy == null) executor.execute(() -> writeNext(partition));
+            if (busy == null || (!line.expectsMore() && lingering.remove(partition) != null))
+                executor.execute(() -> writeNext(partition));
             return line;
         });
     }
 
     /** Makes the last writes of a batch the next batch. Only for the gate, while it admits the earlier ones. */
     public void postpone(TopicPartition partition, List<Write<S>> rest) {
-        lines.compute(partition, (same, line) -> {
-            line.postpone(rest);
-            return line;
-        });
+        withLine(partition, line -> line.postpone(rest));
     }
 
     private void writeNext(TopicPartition partition) {
         List<Write<S>> batch = new ArrayList<>();
         lines.compute(partition, (same, line) -> batch.addAll(line.next()) ? line : null);
         if (batch.isEmpty()) return;
+        long startNanos = System.nanoTime();
         completedFuture(batch).thenCompose(all -> gate.admit(partition, all)).whenComplete((admitted, failure) -> {
-            if (failure == null) write(partition, admitted);
-            else executor.execute(() -> finish(partition, batch, -1, failure));
+            if (failure == null) write(partition, admitted, startNanos);
+            else executor.execute(() -> finish(partition, batch, -1, failure, startNanos));
         });
     }
 
-    private void write(TopicPartition partition, List<Write<S>> batch) {
+    private void write(TopicPartition partition, List<Write<S>> batch, long startNanos) {
         completedFuture(-1L)
                 .thenCompose(unknown -> batch.isEmpty()
                         ? completedFuture(unknown)
                         : store.append(partition, records(batch), gate.fence(partition, batch)))
                 .whenCompleteAsync(
-                        (first, failure) -> finish(partition, batch, failure == null ? first : -1, failure), executor);
+                        (first, failure) -> finish(partition, batch, failure == null ? first : -1, failure, startNanos),
+                        executor);
     }
 
     private List<LogRecord> records(List<Write<S>> batch) {
@@ -143,7 +153,14 @@ public final class Appender<S> {
         return records;
     }
 
-    private void finish(TopicPartition partition, List<Write<S>> batch, long firstOffset, @Nullable Throwable failure) {
+    private void finish(
+            TopicPartition partition,
+            List<Write<S>> batch,
+            long firstOffset,
+            @Nullable Throwable failure,
+            long startNanos) {
+        CompletableFuture<Void> timer = failure == null ? gate.linger(System.nanoTime() - startNanos) : null;
+        if (timer != null) withLine(partition, line -> line.expect(batch.size()));
         try {
             long end = firstOffset;
             for (Write<S> write : failure == null ? batch : failed(partition, batch, failure)) {
@@ -152,18 +169,34 @@ public final class Appender<S> {
                         firstOffset < 0 ? -1 : end - 1, failure == null ? null : Stages.cause(failure));
             }
         } finally {
-            writeNext(partition);
+            if (timer == null) writeNext(partition);
+            else linger(partition, timer);
         }
+    }
+
+    /** Whoever removes the timer starts the next batch: the last expected write, or the timer itself. */
+    private void linger(TopicPartition partition, CompletableFuture<Void> timer) {
+        withLine(partition, line -> {
+            if (line.expectsMore()) lingering.put(partition, timer);
+            else executor.execute(() -> writeNext(partition));
+        });
+        timer.thenRun(() -> {
+            if (lingering.remove(partition, timer)) writeNext(partition);
+        });
+    }
+
+    private void withLine(TopicPartition partition, Consumer<WriteLine<Write<S>>> action) {
+        lines.compute(partition, (same, line) -> {
+            action.accept(line);
+            return line;
+        });
     }
 
     private List<Write<S>> failed(TopicPartition partition, List<Write<S>> batch, Throwable failure) {
         boolean refusesRecord = CallFailure.of(failure).refusesRecord();
         if (!refusesRecord && afterFailure == AfterFailure.TRY_WAITING) return batch;
         List<Write<S>> failed = new ArrayList<>();
-        lines.compute(partition, (same, line) -> {
-            failed.addAll(refusesRecord ? line.refused(batch) : line.abandon(batch));
-            return line;
-        });
+        withLine(partition, line -> failed.addAll(refusesRecord ? line.refused(batch) : line.abandon(batch)));
         return failed;
     }
 }
