@@ -60,7 +60,7 @@ public final class Appender<S> {
         }
 
         /** Returns a timer that bounds the next batch's wait for the senders of a stored batch, or null for no wait (decision 121). */
-        default @Nullable CompletableFuture<Void> linger(long batchNanos) {
+        default @Nullable CompletableFuture<Void> linger(TopicPartition partition, long batchNanos) {
             return null;
         }
 
@@ -159,7 +159,7 @@ public final class Appender<S> {
             long firstOffset,
             @Nullable Throwable failure,
             long startNanos) {
-        CompletableFuture<Void> timer = failure == null ? gate.linger(System.nanoTime() - startNanos) : null;
+        CompletableFuture<Void> timer = failure == null ? gate.linger(partition, System.nanoTime() - startNanos) : null;
         if (timer != null) withLine(partition, line -> line.expect(batch.size()));
         try {
             long end = firstOffset;

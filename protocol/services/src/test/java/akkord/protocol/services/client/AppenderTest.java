@@ -120,16 +120,12 @@ class AppenderTest {
 
     @Test
     void aFullBatchDoesNotLinger() {
-        Appender<String> appender = lingeringAfter(1000, "a", "b");
-        append(appender, "x".repeat(1000));
+        Appender<String> appender = lingeringAfter(1000, "a", "b", "c");
+        String large = "x".repeat(1000);
+        append(appender, large, "lingers again");
         runTasks();
-        assertThat(results).hasSize(4);
 
-        append(appender, "c", "d");
-        runTasks();
-        append(appender, "c2");
-        runTasks();
-        assertThat(log).as("the next batch has room again").endsWith("c", "d");
+        assertThat(log).containsExactly("a", "b", "c", "waiting", large);
     }
 
     @Test
@@ -155,7 +151,7 @@ class AppenderTest {
             }
 
             @Override
-            public CompletableFuture<Void> linger(long batchNanos) {
+            public CompletableFuture<Void> linger(TopicPartition to, long batchNanos) {
                 CompletableFuture<Void> timer = new CompletableFuture<>();
                 timers.add(timer);
                 return timer;

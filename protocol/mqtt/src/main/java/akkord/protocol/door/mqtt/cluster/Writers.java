@@ -189,7 +189,9 @@ final class Writers implements Appender.Gate<Writers.Sender> {
     }
 
     @Override
-    public @Nullable CompletableFuture<Void> linger(long batchNanos) {
+    public @Nullable CompletableFuture<Void> linger(TopicPartition partition, long batchNanos) {
+        // A session that has stored its state seldom does so again at once.
+        if (partition.topic().equals(MqttTopics.STATE)) return null;
         long nanos = Math.min(batchNanos / 2, LINGER_NANOS_MAX);
         return nanos < LINGER_NANOS_MIN ? null : Stages.after(Duration.ofNanos(nanos), executor);
     }
