@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -80,7 +81,7 @@ public final class Moves {
         Queue<Long> during = nextPhase();
         long began = System.nanoTime();
         print("planned", client.call(BalanceMethods.START, StartBalanceRequest.getDefaultInstance()).getDurationMillis() / 1e3);
-        awaitMoves(client);
+        awaitBalance(client);
         print("took", (System.nanoTime() - began) / 1e9);
         Queue<Long> after = nextPhase();
         Thread.sleep(phaseMillis);
@@ -101,19 +102,24 @@ public final class Moves {
     private static void measureAgain(AkkordClient client) throws InterruptedException {
         Queue<Long> draining = nextPhase();
         client.call(BalanceMethods.DRAIN, DrainNodeRequest.newBuilder().setId(NEW_NODE).build());
-        awaitMoves(client);
+        waitWhile(client, plan -> plan.getMoveCount() > 0);
         Queue<Long> again = nextPhase();
         client.call(BalanceMethods.UNDRAIN, UndrainNodeRequest.newBuilder().setId(NEW_NODE).build());
         client.call(BalanceMethods.START, StartBalanceRequest.getDefaultInstance());
-        awaitMoves(client);
+        awaitBalance(client);
         nextPhase();
         print("draining", p99Millis(draining));
         print("again", p99Millis(again));
     }
 
-    private static void awaitMoves(AkkordClient client) throws InterruptedException {
+    /** After the requested moves, the plan can have new ones that wait for {@code balance.delay.ms}. Those do not count. */
+    private static void awaitBalance(AkkordClient client) throws InterruptedException {
+        waitWhile(client, plan -> plan.getMoveCount() > 0 && plan.getWaitsFor().isEmpty());
+    }
+
+    private static void waitWhile(AkkordClient client, Predicate<BalancePlan> isMoving) throws InterruptedException {
         long began = System.nanoTime();
-        while (describe(client).getMoveCount() > 0) {
+        while (isMoving.test(describe(client))) {
             if (System.nanoTime() - began > MOVES_SECONDS_MAX * 1e9) throw new IllegalStateException("the moves do not end");
             Thread.sleep(2000);
         }
