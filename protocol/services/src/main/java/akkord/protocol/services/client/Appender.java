@@ -174,7 +174,7 @@ public final class Appender<S> {
         }
     }
 
-    /** Whoever removes the timer starts the next batch: the last expected write, or the timer itself. */
+    /** Delays the next batch until the expected writes have arrived, the batch is full, or the timer fires. */
     private void linger(TopicPartition partition, CompletableFuture<Void> timer) {
         withLine(partition, line -> {
             if (line.expectsMore()) lingering.put(partition, timer);
