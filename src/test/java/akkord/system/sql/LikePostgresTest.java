@@ -94,6 +94,27 @@ class LikePostgresTest {
         }
     }
 
+    /** At any time, one of the first two zones has another date than UTC. */
+    @Test
+    void anAgeCountsFromTheSessionsDate(SqlNode node, @TempDir Path folder) throws Exception {
+        String today = "SELECT age(current_date::%1$s), age((current_date - 3)::%1$s), age(NULL::%1$s)";
+        String everyDay = """
+                SELECT n, s, age(date '2026-01-01' + n::int, s::%s) FROM generate_series(0, 800) n,
+                (VALUES ('1969-12-31 12:00'), ('2024-02-29 23:59:59.999'), ('2026-03-29 01:30')) t(s) ORDER BY n, s""";
+        try (Postgres postgres = new Postgres(folder);
+                Connection oracle = postgres.connect();
+                Connection akkord = node.connect("")) {
+            for (String zone : List.of("Pacific/Kiritimati", "Pacific/Pago_Pago", "Europe/Berlin")) {
+                for (Connection each : List.of(oracle, akkord)) Rows.run(each, "SET TIME ZONE '" + zone + "'");
+                for (String type : List.of("date", "timestamp", "timestamptz"))
+                    for (String query : List.of(today.formatted(type), everyDay.formatted(type)))
+                        assertThat(Rows.of(akkord, query))
+                                .as("%s in %s", query, zone)
+                                .containsExactlyElementsOf(Rows.of(oracle, query));
+            }
+        }
+    }
+
     /** Returns the types and values of the first row, as the driver decodes them. */
     private static List<String> typedValues(Connection connection, String query) throws SQLException {
         try (Statement statement = connection.createStatement()) {

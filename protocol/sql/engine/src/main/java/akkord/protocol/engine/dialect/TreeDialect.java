@@ -324,6 +324,11 @@ public final class TreeDialect {
             case "make_date", "make_timestamp", "make_timestamptz" -> {
                 if (expression.path("children").size() > 1) wrap((ObjectNode) expression.at("/children/0"), "pg_year");
             }
+            case "age" -> {
+                // DuckDB's own form would take today's date in UTC, and not in the session's time zone.
+                if (expression.path("children").size() == 1)
+                    expression.withArrayProperty("children").insert(0, duck.parseExpression("CAST(now() AS DATE)"));
+            }
             case "date_bin" -> {
                 // Beside a timestamp, a date becomes a timestamp too.
                 if (!Trees.typeName(expression.at("/children/2/cast_type")).equalsIgnoreCase("timestamp"))
