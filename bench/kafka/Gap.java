@@ -17,6 +17,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -33,6 +34,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class Gap {
 
     private static final long EVERY_NANOS = 1_000_000;
+    private static final int MAX_ELECTIONS = 10;
 
     public static void main(String[] args) throws Exception {
         long records = Long.parseLong(args[2]) * 1000;
@@ -55,6 +57,7 @@ public final class Gap {
             for (int i = 0; i < records; i++) {
                 long due = begin + i * EVERY_NANOS;
                 for (long now; (now = System.nanoTime()) < due; ) LockSupport.parkNanos(due - now);
+                if (!counted && i > records / 2) throw new IllegalStateException("the changes of leader took half of the run: give it more seconds");
                 if (!counted && rehearsal.isDone()) {
                     rehearsal.join();
                     counted = true;
@@ -75,9 +78,7 @@ public final class Gap {
     private static void rehearse(String servers, String topic) {
         TopicPartition partition = new TopicPartition(topic, 0);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-            List<Integer> replicas =
-                    new ArrayList<>(admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions()
-                            .get(0).replicas().stream().map(Node::id).toList());
+            List<Integer> replicas = describe(admin, partition).replicas().stream().map(Node::id).toList();
             List<Integer> others = new ArrayList<>(replicas);
             others.add(others.remove(0));
             for (List<Integer> order : List.of(others, replicas)) {
@@ -85,12 +86,27 @@ public final class Gap {
                                 Map.of(partition, Optional.of(new NewPartitionReassignment(order))))
                         .all()
                         .get();
-                elect(admin, partition);
-                Thread.sleep(500);
+                moveLeader(admin, partition, order.get(0));
             }
         } catch (InterruptedException | ExecutionException failed) {
             throw new IllegalStateException(failed);
         }
+    }
+
+    /** Checks the result, because the loss of a node that does not lead is no failover. */
+    private static void moveLeader(Admin admin, TopicPartition partition, int node) throws InterruptedException, ExecutionException {
+        for (int election = 0; election < MAX_ELECTIONS; election++) {
+            elect(admin, partition);
+            Thread.sleep(500);
+            Node leader = describe(admin, partition).leader();
+            if (leader != null && leader.id() == node) return;
+        }
+        throw new IllegalStateException("node " + node + " did not become the leader of " + partition);
+    }
+
+    private static TopicPartitionInfo describe(Admin admin, TopicPartition partition) throws InterruptedException, ExecutionException {
+        return admin.describeTopics(List.of(partition.topic())).allTopicNames().get().get(partition.topic()).partitions()
+                .get(partition.partition());
     }
 
     private static void elect(Admin admin, TopicPartition partition) throws InterruptedException, ExecutionException {
