@@ -5,18 +5,25 @@ import akkord.protocol.controller.ControllerCommand.AllocateProducerIds;
 import akkord.protocol.controller.ControllerCommand.ProducerIdBlock;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.time.Stages;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** Hands out producer ids of blocks that the controller gives to this node; one request for a block at a time. Any thread. */
 public final class ProducerIds {
 
     /** The most producers that may wait for a block; further ones get a retriable error. */
     private static final int WAITING_MAX = 10_000;
+
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private final int nodeId;
     private final ControllerAccess controller;
@@ -45,6 +52,22 @@ public final class ProducerIds {
         }
         if (ask) ask();
         return id;
+    }
+
+    /** Returns an unused id, unless there is none in time. Asks the next controller if one is lost meanwhile. Never fails. */
+    public CompletionStage<Optional<Long>> nextWithin(Duration atMost, Executor executor) {
+        return Stages.<Long>retry(
+                        this::next,
+                        (id, failure) -> failure != null
+                                && Stages.cause(failure) instanceof RefusedException refused
+                                && refused.refusal().code() == ErrorCode.NOT_CONTROLLER,
+                        RETRY_PAUSE,
+                        atMost,
+                        executor)
+                .thenApply(Optional::of)
+                .toCompletableFuture()
+                .completeOnTimeout(Optional.empty(), atMost.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> Optional.empty());
     }
 
     private void ask() {

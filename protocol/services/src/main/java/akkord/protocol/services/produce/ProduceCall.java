@@ -52,7 +52,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -66,6 +65,9 @@ public final class ProduceCall implements OwnWrites {
 
     /** The timeout for a producer id. This node usually has spare ones; otherwise it needs the controller. */
     private static final Duration ID_WITHIN = Duration.ofSeconds(1);
+
+    /** Outlasts a change of controller. A door's write without an id fails with its leader, which ends its clients' connections. */
+    private static final Duration OWN_ID_WITHIN = Duration.ofSeconds(10);
 
     /** For this node's metadata to become as new as the metadata that a transaction began with. */
     private static final Duration IMAGE_WITHIN = Duration.ofSeconds(5);
@@ -85,7 +87,8 @@ public final class ProduceCall implements OwnWrites {
     private final FencingTokens tokens = new FencingTokens();
     private final FenceCalls fences;
     private final Supplier<PayloadContext> payloads;
-    private final SharedProducer shared = new SharedProducer(this::producer);
+    private final SharedProducer forwarder = new SharedProducer(this::producer);
+    private final SharedProducer own = new SharedProducer(() -> producer(OWN_ID_WITHIN));
     private final CopyAppends copies;
 
     public ProduceCall(ActorSystem<?> system, ProduceContext context) {
@@ -119,7 +122,7 @@ public final class ProduceCall implements OwnWrites {
     }
 
     public CompletionStage<Long> append(TopicPartition partition, List<LogRecord> records, Duration timeout) {
-        return appendOwn(partition, records, (int) timeout.toMillis(), this::appendShared);
+        return appendOwn(partition, records, (int) timeout.toMillis(), own::append);
     }
 
     @Override
@@ -139,7 +142,7 @@ public final class ProduceCall implements OwnWrites {
                 records,
                 TIMEOUT_MILLIS_DEFAULT,
                 (to, batches, deadlineMillis, attempt) ->
-                        appendShared(to, batches, deadlineMillis, new FencedAttempts(attempt::send, fence)));
+                        own.append(to, batches, deadlineMillis, new FencedAttempts(attempt::send, fence)));
     }
 
     @Override
@@ -206,18 +209,7 @@ public final class ProduceCall implements OwnWrites {
             ByteBuffer batches,
             long deadlineMillis,
             Supplier<CompletableFuture<AppendResult>> attempt) {
-        return led.elsewhere(to) == null ? attempt.get() : appendShared(to, batches, deadlineMillis, attempt);
-    }
-
-    private CompletableFuture<AppendResult> appendShared(
-            TopicPartition to,
-            ByteBuffer batches,
-            long deadlineMillis,
-            Supplier<CompletableFuture<AppendResult>> attempt) {
-        return shared.get()
-                .thenCompose(producer ->
-                        producer == null ? attempt.get() : producer.append(to, batches, deadlineMillis, attempt))
-                .toCompletableFuture();
+        return led.elsewhere(to) == null ? attempt.get() : forwarder.append(to, batches, deadlineMillis, attempt);
     }
 
     private static Numbering numbering(@Nullable StreamProducer producer) {
@@ -234,7 +226,11 @@ public final class ProduceCall implements OwnWrites {
      * an older release cannot accept forwarded sequence numbers.
      */
     CompletionStage<@Nullable StreamProducer> producer() {
-        return spareProducerId()
+        return producer(ID_WITHIN);
+    }
+
+    private CompletionStage<@Nullable StreamProducer> producer(Duration idWithin) {
+        return ids.nextWithin(idWithin, answering)
                 .<@Nullable StreamProducer>thenApply(id -> id.isPresent() && allTakeSequenceNumbers()
                         ? new StreamProducer(id.get(), transactions.retryAfter())
                         : null);
@@ -242,11 +238,7 @@ public final class ProduceCall implements OwnWrites {
 
     /** An unused producer id, unless none is available now. Never fails. */
     CompletionStage<Optional<Long>> spareProducerId() {
-        return ids.next()
-                .thenApply(Optional::of)
-                .toCompletableFuture()
-                .completeOnTimeout(Optional.empty(), ID_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> Optional.empty());
+        return ids.nextWithin(ID_WITHIN, answering);
     }
 
     /** Whether every node accepts forwarded batches with their sequence numbers. */

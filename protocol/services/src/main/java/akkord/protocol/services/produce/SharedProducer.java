@@ -1,12 +1,15 @@
 package akkord.protocol.services.produce;
 
+import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.partition.AppendResult;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's one producer for single requests that it forwards. Their sequence numbers let it retry them at a new leader. A
+ * One producer for many single requests of a node. Their sequence numbers let the node retry them at a new leader. A
  * producer for each request would fill the partitions' tables of producers. Any thread.
  */
 final class SharedProducer {
@@ -23,8 +26,19 @@ final class SharedProducer {
         this.create = create;
     }
 
+    /** See {@link StreamProducer#append}. Without a producer there is only one attempt. */
+    CompletableFuture<AppendResult> append(
+            TopicPartition to,
+            ByteBuffer batches,
+            long deadlineMillis,
+            Supplier<CompletableFuture<AppendResult>> attempt) {
+        return get().thenCompose(producer ->
+                        producer == null ? attempt.get() : producer.append(to, batches, deadlineMillis, attempt))
+                .toCompletableFuture();
+    }
+
     /** Completes with null if there is no producer now. After one failure, requests do not wait for the next try. */
-    synchronized CompletionStage<@Nullable StreamProducer> get() {
+    private synchronized CompletionStage<@Nullable StreamProducer> get() {
         if (current != null && current.isDone()) {
             StreamProducer producer = current.join();
             creationFailed = producer == null;
