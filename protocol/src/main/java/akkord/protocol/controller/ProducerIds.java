@@ -54,16 +54,21 @@ public final class ProducerIds {
         return id;
     }
 
-    /** Returns an unused id, unless there is none in time. Asks the next controller if one is lost meanwhile. Never fails. */
-    public CompletionStage<Optional<Long>> nextWithin(Duration atMost, Executor executor) {
+    /** As {@link #next}, but asks the next controller if one is lost within that time. */
+    public CompletionStage<Long> nextWithRetries(Duration atMost, Executor executor) {
         return Stages.<Long>retry(
-                        this::next,
-                        (id, failure) -> failure != null
-                                && Stages.cause(failure) instanceof RefusedException refused
-                                && refused.refusal().code() == ErrorCode.NOT_CONTROLLER,
-                        RETRY_PAUSE,
-                        atMost,
-                        executor)
+                this::next,
+                (id, failure) -> failure != null
+                        && Stages.cause(failure) instanceof RefusedException refused
+                        && refused.refusal().code() == ErrorCode.NOT_CONTROLLER,
+                RETRY_PAUSE,
+                atMost,
+                executor);
+    }
+
+    /** Returns an unused id, unless there is none in time. Never fails. */
+    public CompletionStage<Optional<Long>> nextWithin(Duration atMost, Executor executor) {
+        return nextWithRetries(atMost, executor)
                 .thenApply(Optional::of)
                 .toCompletableFuture()
                 .completeOnTimeout(Optional.empty(), atMost.toMillis(), TimeUnit.MILLISECONDS)

@@ -147,7 +147,7 @@ public final class ProduceCall implements OwnWrites {
 
     @Override
     public CompletionStage<Long> newProducerId() {
-        return ids.next();
+        return ids.nextWithRetries(OWN_ID_WITHIN, answering);
     }
 
     @Override
