@@ -11,8 +11,9 @@ tool() { # class, arguments; Apache Kafka's tools are as good a client of Akkord
 }
 
 admin_tool() { # class in org.apache.kafka.tools, arguments; too short a run for the optimising compiler
-  "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$KAFKA_CP" "org.apache.kafka.tools.$1" "${@:2}" 2>>"$WORK/tools.log" ||
-    { tail -5 "$WORK/tools.log" >&2; die "$1 failed"; }
+  # These tools print their errors to standard output, which many callers discard.
+  "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$KAFKA_CP" "org.apache.kafka.tools.$1" "${@:2}" 2>>"$WORK/tools.log" |
+    tee -a "$WORK/tools.log" || { tail -5 "$WORK/tools.log" >&2; die "$* failed"; }
 }
 
 start_kafka() { # sets NODE and KAFKA_AT; formats first unless told `again`
