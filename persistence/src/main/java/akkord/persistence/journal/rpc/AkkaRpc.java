@@ -9,6 +9,9 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Raft's transport over Akka remoting. Ratis instantiates it by class name, so it is public and has a no-argument
@@ -33,13 +36,13 @@ public final class AkkaRpc implements RpcType {
 
     @Override
     public RpcFactory newFactory(Parameters parameters) {
-        return new Factory(
-                this,
-                Objects.requireNonNull(parameters.get(PEERS, PeerCalls.class)),
-                Objects.requireNonNull(parameters.get(TIMEOUT, Duration.class)));
+        PeerCalls peers = Objects.requireNonNull(parameters.get(PEERS, PeerCalls.class));
+        Duration timeout = Objects.requireNonNull(parameters.get(TIMEOUT, Duration.class));
+        return new Factory(this, peers, timeout, new AppendHeartbeats(peers, timeout));
     }
 
-    private record Factory(RpcType type, PeerCalls peers, Duration timeout) implements ServerFactory {
+    private record Factory(RpcType type, PeerCalls peers, Duration timeout, AppendHeartbeats heartbeats)
+            implements ServerFactory {
         @Override
         public RpcType getRpcType() {
             return type;
@@ -47,7 +50,13 @@ public final class AkkaRpc implements RpcType {
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
-            return new AkkaServerRpc(type, server, peers, timeout);
+            return new AkkaServerRpc(type, server, peers, timeout, heartbeats);
+        }
+
+        @Override
+        public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+            heartbeats.register(follower, Math.max(1, server.properties().minRpcTimeoutMs() / 2));
+            return ServerFactory.super.newLogAppender(server, state, follower);
         }
     }
 }

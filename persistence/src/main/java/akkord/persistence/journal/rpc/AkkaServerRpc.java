@@ -36,12 +36,18 @@ final class AkkaServerRpc implements RaftServerRpc {
     private final RaftServer server;
     private final PeerCalls peers;
     private final Duration timeout;
+    private final AppendHeartbeats heartbeats;
 
-    AkkaServerRpc(RpcType type, RaftServer server, PeerCalls peers, Duration timeout) {
+    private interface Call {
+        byte[] to(int nodeId) throws InterruptedException, ExecutionException;
+    }
+
+    AkkaServerRpc(RpcType type, RaftServer server, PeerCalls peers, Duration timeout, AppendHeartbeats heartbeats) {
         this.type = type;
         this.server = server;
         this.peers = peers;
         this.timeout = timeout;
+        this.heartbeats = heartbeats;
     }
 
     @Override
@@ -99,7 +105,7 @@ final class AkkaServerRpc implements RaftServerRpc {
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
         return AppendEntriesReplyProto.parseFrom(
-                ask(request.getServerRequest(), CallKind.APPEND_ENTRIES, request.toByteArray()));
+                ask(request.getServerRequest(), nodeId -> heartbeats.append(nodeId, request)));
     }
 
     @Override
@@ -116,9 +122,13 @@ final class AkkaServerRpc implements RaftServerRpc {
     }
 
     private byte[] ask(RaftRpcRequestProto header, byte kind, byte[] request) throws IOException {
+        return ask(header, nodeId -> peers.call(nodeId, kind, request, timeout).get());
+    }
+
+    private static byte[] ask(RaftRpcRequestProto header, Call call) throws IOException {
         int nodeId = Integer.parseInt(header.getReplyId().toStringUtf8());
         try {
-            return peers.call(nodeId, kind, request, timeout).get();
+            return call.to(nodeId);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw (IOException)
