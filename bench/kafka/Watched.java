@@ -72,11 +72,12 @@ public final class Watched {
     private static void scrapes(int partitions, int scrapes, int seconds) throws IOException {
         for (int made = 0; made < partitions; made += 500) create("scraped-" + made, Math.min(500, partitions - made));
         beside(1, seconds, 1000, settling -> {});
-        Phase before = beside(1, seconds, 1000, second -> {}).printedAs("before");
+        beside(1, seconds, 1000, second -> {}).printedAs("before");
         Phase during = beside(1, scrapes, 0, number -> scrape()).printedAs("during");
-        beside(1, seconds, 1000, second -> {}).printedAs("after");
+        // The baseline of CPU time: before the scrapes, the node may still be busy with the new partitions.
+        Phase after = beside(1, seconds, 1000, second -> {}).printedAs("after");
         beside(1, seconds, 1000, second -> scrape()).printedAs("paced");
-        print("scrape", (during.cpuMillis() - during.millis() * before.percent() / 100) / scrapes);
+        print("scrape", (during.cpuMillis() - during.millis() * after.percent() / 100) / scrapes);
         print("size", scrape() / (double) (1 << 20));
     }
 
