@@ -26,9 +26,6 @@ import java.util.function.ToIntFunction;
  */
 record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteBuffer> batches) {
 
-    /** The bytes that the buffer of a batch of unknown size starts with. */
-    private static final int FIRST_BATCH_BYTES_MAX = 64 << 10;
-
     /**
      * @param router chooses the partition of each record, unless the request names one
      * @throws RefusedException if a record is too large for the topic
@@ -42,17 +39,14 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
         int[] partitionOf = new int[records.size()];
         long[] timestamps = new long[partitionOf.length];
         BatchCompression codec = codec(request.getCompression(), request.getCompressionValue(), settings);
-        long capacity = request.hasPartition()
-                ? RecordBatch.HEADER_BYTES + LogRecord.storedBytes(records)
-                : FIRST_BATCH_BYTES_MAX;
         Map<Integer, Batches> byPartition = new LinkedHashMap<>();
         for (int i = 0; i < partitionOf.length; i++) {
             LogRecord record = records.get(i);
             partitionOf[i] = request.hasPartition() ? request.getPartition() : router.applyAsInt(record);
             timestamps[i] = record.timestampMillis() == LogRecord.UNSET ? nowMillis : record.timestampMillis();
             byPartition
-                    .computeIfAbsent(partitionOf[i], number -> new Batches(codec, settings.maxMessageBytes(), capacity))
-                    .add(timestamps[i], record, i);
+                    .computeIfAbsent(partitionOf[i], number -> new Batches(codec, settings.maxMessageBytes()))
+                    .add(record.at(LogRecord.UNSET, timestamps[i]), i);
         }
         Map<Integer, ByteBuffer> built = new LinkedHashMap<>();
         byPartition.forEach((number, batches) -> built.put(number, batches.build()));
@@ -97,30 +91,42 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
         };
     }
 
-    /** One partition's records, split into as many batches as the size limit requires. */
+    /**
+     * One partition's records, split into as many batches as the size limit requires. The buffers are sized by the records, because a
+     * request may reach thousands of partitions.
+     */
     private static final class Batches {
         private final BatchCompression codec;
         private final int bytesMax;
-        private final List<ByteBuffer> full = new ArrayList<>();
-        private BatchBuilder open;
+        private final List<LogRecord> records = new ArrayList<>();
+        private long recordBytes;
 
-        Batches(BatchCompression codec, int bytesMax, long capacity) {
+        Batches(BatchCompression codec, int bytesMax) {
             this.codec = codec;
             this.bytesMax = bytesMax;
-            this.open = new BatchBuilder(codec, (int) Math.min(bytesMax, capacity));
         }
 
-        void add(long timestampMillis, LogRecord record, int place) {
+        void add(LogRecord record, int place) {
             long size = record.storedBytes();
-            if (open.records() > 0 && open.sizeInBytes() + size > bytesMax) {
-                full.add(open.build());
-                open = new BatchBuilder(codec, Math.min(bytesMax, FIRST_BATCH_BYTES_MAX));
-            }
-            if (open.sizeInBytes() + size > bytesMax) throw tooLarge(place, open.sizeInBytes() + size);
-            open.add(timestampMillis, record.key(), record.value(), record.headers());
+            if (RecordBatch.HEADER_BYTES + size > bytesMax) throw tooLarge(place, RecordBatch.HEADER_BYTES + size);
+            records.add(record);
+            recordBytes += size;
         }
 
         ByteBuffer build() {
+            List<ByteBuffer> full = new ArrayList<>();
+            long bytesLeft = recordBytes;
+            BatchBuilder open = builderFor(bytesLeft);
+            for (LogRecord record : records) {
+                long size = record.storedBytes();
+                if (open.sizeInBytes() + size > bytesMax) {
+                    full.add(open.build());
+                    open = builderFor(bytesLeft);
+                }
+                open.add(record.timestampMillis(), record.key(), record.value(), record.headers());
+                bytesLeft -= size;
+            }
+
             ByteBuffer last = open.build();
             if (full.isEmpty()) return last;
             full.add(last);
@@ -128,6 +134,10 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
                     full.stream().mapToInt(ByteBuffer::remaining).sum());
             full.forEach(all::put);
             return all.flip();
+        }
+
+        private BatchBuilder builderFor(long bytesLeft) {
+            return new BatchBuilder(codec, (int) Math.min(bytesMax, RecordBatch.HEADER_BYTES + bytesLeft));
         }
 
         private RefusedException tooLarge(int place, long size) {
