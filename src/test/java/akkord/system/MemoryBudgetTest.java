@@ -299,6 +299,42 @@ class MemoryBudgetTest {
         readSideBySide(2, "remote", () -> write("remote", 0, 1, 7_000_000, "none"));
     }
 
+    @Test
+    void aStreamPipelinesSmallRecordsForManyPartitionsOfAnotherNode() throws Exception {
+        create("wide", 1500, 2, Map.of());
+        ProduceRequest.Builder request =
+                ProduceRequest.newBuilder().setTopic("wide").setTimeoutMs(100_000);
+        for (int key = 0; key < 2000; key++)
+            request.addRecords(NewRecord.newBuilder().setKey(ByteString.copyFromUtf8("key-" + key)));
+        Queue<String> errors = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Status> ended = new CompletableFuture<>();
+
+        start(
+                        channel(node),
+                        "Producer/ProduceStream",
+                        Collections.nCopies(50, request.build()),
+                        ProduceResponse.getDefaultInstance(),
+                        new ClientCall.Listener<>() {
+                            @Override
+                            public void onMessage(Message message) {
+                                errors.add(
+                                        ((ProduceResponse) message).getError().getMessage());
+                            }
+
+                            @Override
+                            public void onClose(Status status, Metadata trailers) {
+                                ended.complete(status);
+                            }
+                        })
+                .request(Integer.MAX_VALUE);
+
+        assertThat(ended.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.OK);
+        assertThat(errors).hasSize(50).containsOnly("");
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.kafkaServer()))) {
+            admin.deleteTopics(List.of("wide")).all().get();
+        }
+    }
+
     private void readSideBySide(int readers, String topic, Callable<?> meanwhile) throws Exception {
         FetchRequest request = FetchRequest.newBuilder()
                 .addPartitions(from(topic, 0, 0))

@@ -45,7 +45,6 @@ final class AppendIntake {
     private final UnwrittenAppends unwritten;
     private final AppendWriter writer;
     private final PartitionTransactions transactions;
-    private final ProducerOrder order = new ProducerOrder();
     private BatchAdmission admission;
     /** Set while the topic is mirrored. */
     private @Nullable Refusal readOnly;
@@ -86,6 +85,7 @@ final class AppendIntake {
     }
 
     void take(Append append) throws DamagedLogException {
+        ProducerOrder order = log.producers().order();
         order.inLeaderEpoch(replica.state().leaderEpoch());
         PendingAppend pending = new PendingAppend(append, order).countedIn(replica.traffic());
         boolean crowded = replica.core().isCrowded() || unwritten.preparations.isFull();

@@ -12,6 +12,9 @@ import akkord.persistence.log.producers.ProducerVerdict.Refused;
 import akkord.persistence.log.producers.ProducerVerdict.Repeated;
 import akkord.protocol.batch.CopyProducer;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.memory.StateBudget;
+import akkord.protocol.memory.core.StateKind;
+import akkord.protocol.memory.core.StateLimits;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -237,5 +240,19 @@ final class ProducerOrderTest {
         table.expire(Long.MAX_VALUE, 1);
 
         assertThat(table.entries()).map(ProducerEntry::lastSequence).containsExactly(502);
+    }
+
+    @Test
+    void refusedProducersStayWithinTheBudgetUntilTheirRetriesHaveEnded() {
+        StateBudget budget = new StateBudget(new StateLimits(100_000, StateLimits.UNLIMITED));
+        ProducerTable limited = new ProducerTable(100, budget);
+        for (int producer = 1; producer <= 5_000; producer++)
+            limited.order().refused(producer, (short) 0, 0, connection);
+        limited.expire(0, Long.MAX_VALUE);
+        limited.expire(299 * SECONDS, Long.MAX_VALUE);
+        assertThat(budget.heldBytes(StateKind.PRODUCERS)).isBetween(50_000L, 100_000L);
+
+        limited.expire(300 * SECONDS, Long.MAX_VALUE);
+        assertThat(budget.heldBytes(StateKind.PRODUCERS)).isZero();
     }
 }

@@ -67,9 +67,17 @@ public final class ProducerCore<P> {
     /** A failed request may have left a gap, so no further request is numbered in this epoch. */
     private boolean epochClosed;
 
+    private boolean epochUsed;
+
     /** @param pauseMillis between the retries of a request */
     public ProducerCore(long pauseMillis) {
+        this(pauseMillis, (short) 0);
+    }
+
+    /** @param firstEpoch above all epochs that the producer has used for the partition */
+    public ProducerCore(long pauseMillis, short firstEpoch) {
         this.pauseMillis = pauseMillis;
+        this.epoch = firstEpoch;
     }
 
     /** A request in the queue. The flags describe its attempts with its current numbers. */
@@ -147,6 +155,11 @@ public final class ProducerCore<P> {
         return epoch < 0;
     }
 
+    /** The epoch from which a new core can replace this one. Negative if this one has requests or sequence numbers to keep. */
+    public short unusedEpoch() {
+        return queue.isEmpty() && !epochUsed ? epoch : -1;
+    }
+
     /** @param leaderAccepts the last response was a success, so the leader knows this producer and takes its batches */
     private void recover(boolean leaderAccepts, long nowMillis) {
         for (Request<P> first = queue.peek(); first != null && first.refusal != null; first = queue.peek()) {
@@ -192,6 +205,7 @@ public final class ProducerCore<P> {
         epoch++;
         nextSequence = 0;
         epochClosed = false;
+        epochUsed = false;
         for (Request<P> request : List.copyOf(queue)) {
             Refusal why = request.refusal;
             if (why != null && !RETRIABLE.contains(why.code())) complete(request, new NotAppended(why));
@@ -223,6 +237,7 @@ public final class ProducerCore<P> {
         }
         request.refusal = null;
         request.sentFirst = queue.peek() == request;
+        epochUsed = true;
         inFlight++;
         effects.add(new Send<>(request, epoch, request.baseSequence));
     }

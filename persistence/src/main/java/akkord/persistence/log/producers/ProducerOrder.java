@@ -4,6 +4,9 @@ import akkord.persistence.log.producers.ProducerVerdict.Refused;
 import akkord.protocol.batch.CopyProducer;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.memory.StateAccount;
+import akkord.protocol.memory.StateBudget;
+import akkord.protocol.memory.core.StateKind;
 import akkord.protocol.transaction.TransactionNumber;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -30,6 +33,11 @@ public final class ProducerOrder {
     /** The most producers with a refused batch that are remembered; the oldest are dropped. */
     static final int PRODUCERS_MAX = 10_000;
 
+    /** So many are part of a replica's own size. Further ones need room in the budget for producers. */
+    private static final int FEW_PRODUCERS = 4;
+
+    private static final int PRODUCER_BYTES = 200;
+
     /**
      * How long a refused batch that is not retried blocks later ones, and how long its retries on other connections are
      * refused.
@@ -46,6 +54,7 @@ public final class ProducerOrder {
         final Object connection;
         long holdsUpSinceMillis = NOT_STARTED;
         long onOthersSinceMillis = NOT_STARTED;
+        long idleSinceMillis = NOT_STARTED;
 
         Missing(short epoch, int sequence, Object connection) {
             this.epoch = epoch;
@@ -55,7 +64,34 @@ public final class ProducerOrder {
     }
 
     private final Map<Long, Missing> missing = new LinkedHashMap<>();
+    private final StateAccount memory;
     private int leaderEpoch = -1;
+
+    public ProducerOrder() {
+        this(StateBudget.unlimited());
+    }
+
+    /** @param budget counts the refused producers until {@link #release} */
+    ProducerOrder(StateBudget budget) {
+        this.memory = budget.open(StateKind.PRODUCERS, 0);
+    }
+
+    /** Any thread. */
+    void release() {
+        memory.close();
+    }
+
+    /** Forgets the refusals that an earlier call has seen at least {@code idleMillis} ago. */
+    void expire(long nowMillis, long idleMillis) {
+        for (Missing first : missing.values())
+            if (first.idleSinceMillis == NOT_STARTED) first.idleSinceMillis = nowMillis;
+        missing.values().removeIf(first -> nowMillis - first.idleSinceMillis >= idleMillis);
+        count();
+    }
+
+    private void count() {
+        memory.set((long) PRODUCER_BYTES * Math.max(0, missing.size() - FEW_PRODUCERS));
+    }
 
     /**
      * Call for every request before it can be refused. A new leader epoch clears the refusals, since another leader may
@@ -64,6 +100,7 @@ public final class ProducerOrder {
     public void inLeaderEpoch(int epoch) {
         if (epoch != leaderEpoch) missing.clear();
         leaderEpoch = epoch;
+        count();
     }
 
     /** For batches that begin no transaction. */
@@ -153,10 +190,15 @@ public final class ProducerOrder {
         Missing now = new Missing(epoch, sequence, connection);
         if (first != null && first.epoch == epoch && first.sequence == sequence)
             now.onOthersSinceMillis = first.onOthersSinceMillis;
-        missing.remove(producerId);
+        if (first != null) missing.remove(producerId);
+        else if (isFull()) missing.remove(missing.keySet().iterator().next());
         missing.put(producerId, now);
-        if (missing.size() > PRODUCERS_MAX)
-            missing.remove(missing.keySet().iterator().next());
+        count();
+    }
+
+    private boolean isFull() {
+        return missing.size() >= PRODUCERS_MAX
+                || (missing.size() >= FEW_PRODUCERS && memory.roomBySizeBytes() < PRODUCER_BYTES);
     }
 
     /** Compares sequence numbers, which wrap from 2147483647 to 0. */

@@ -47,6 +47,7 @@ public final class ProducerTable {
     private static final long RETRIES_END_MILLIS = 300_000;
 
     private final StateAccount memory;
+    private final ProducerOrder order;
     private final int producersMax;
     /** In access order, the most recently used last. */
     private final Map<Long, Slot> slots = new LinkedHashMap<>(PRODUCERS_EXPECTED, LOAD_FACTOR, true);
@@ -65,11 +66,18 @@ public final class ProducerTable {
     public ProducerTable(int producersMax, StateBudget budget) {
         this.producersMax = producersMax;
         this.memory = budget.open(StateKind.PRODUCERS, FEW_PRODUCERS * PRODUCER_BYTES);
+        this.order = new ProducerOrder(budget);
+    }
+
+    /** The producers that the leader has refused. They share this table's budget, and expire with it. */
+    public ProducerOrder order() {
+        return order;
     }
 
     /** Called when the log is closed. Any thread. */
     public void release() {
         memory.close();
+        order.release();
     }
 
     private static final class Slot {
@@ -328,6 +336,7 @@ public final class ProducerTable {
      * their number. They expire sooner while the node has no memory for more.
      */
     public int expire(long nowMillis, long expirationMillis) {
+        order.expire(nowMillis, RETRIES_END_MILLIS);
         int before = slots.size();
         boolean isFull = before > PRODUCERS_EXPECTED && memory.roomBytes() < PRODUCER_BYTES;
         long idleMillis = isFull ? Math.min(expirationMillis, RETRIES_END_MILLIS) : expirationMillis;

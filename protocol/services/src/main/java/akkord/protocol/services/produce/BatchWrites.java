@@ -52,6 +52,11 @@ final class BatchWrites implements StreamWrites<ProduceBatchesRequest, ProduceBa
     }
 
     @Override
+    public int partitionsMax(ProduceBatchesRequest request) {
+        return request.getPartitionsCount();
+    }
+
+    @Override
     public CompletionStage<CompletionStage<ProduceBatchesResponse>> start(ProduceBatchesRequest request) {
         if (request.getPartitionsCount() == 0)
             throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request has no batches");

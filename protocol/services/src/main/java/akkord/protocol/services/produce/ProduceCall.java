@@ -216,6 +216,15 @@ public final class ProduceCall implements OwnWrites {
         return producer == null ? (to, batches, deadlineMillis, attempt) -> attempt.get() : producer::append;
     }
 
+    /** The most partitions that the request writes to; 1 if its topic is not known yet. */
+    int partitionsMax(ProduceRequest request) {
+        if (request.hasPartition()) return 1;
+        return metadata.image()
+                .topic(request.getTopic())
+                .map(topic -> Routers.partitionsMax(topic, request.getRecordsList()))
+                .orElse(1);
+    }
+
     /** Creates the per-call state for {@link #start}. */
     WritingCall begin() {
         return WritingCall.begin(transactions);

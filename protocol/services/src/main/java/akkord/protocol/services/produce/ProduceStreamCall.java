@@ -17,11 +17,11 @@ import java.util.function.Supplier;
 final class ProduceStreamCall {
 
     private final InFlightBytes inFlight;
-    private final int inFlightMax;
+    private final ProduceSettings settings;
 
-    ProduceStreamCall(InFlightBytes inFlight, int inFlightMax) {
+    ProduceStreamCall(InFlightBytes inFlight, ProduceSettings settings) {
         this.inFlight = inFlight;
-        this.inFlightMax = inFlightMax;
+        this.settings = settings;
     }
 
     /** @param writes creates the state of the stream when that starts */
@@ -30,7 +30,7 @@ final class ProduceStreamCall {
         return Source.fromMaterializer((materializer, attributes) -> {
                     OneStream<Q, R> stream = new OneStream<>(writes.get());
                     return requests.mapAsync(1, stream::admit)
-                            .mapAsync(inFlightMax, stream::produce)
+                            .mapAsync(settings.inFlightMax(), stream::produce)
                             .watchTermination((ignored, ended) -> {
                                 ended.whenComplete((done, failure) -> stream.ended());
                                 return NotUsed.getInstance();
@@ -40,7 +40,7 @@ final class ProduceStreamCall {
     }
 
     /** A request and its memory reservation, which may have failed. */
-    private record AdmittedRequest<Q>(Q request, CompletionStage<Void> turn) {}
+    private record AdmittedRequest<Q>(Q request, int bytes, CompletionStage<Void> turn) {}
 
     /** Called by the stream, one request at a time, except for {@link #ended}. */
     private final class OneStream<Q extends MessageLite, R> {
@@ -61,10 +61,11 @@ final class ProduceStreamCall {
         }
 
         CompletionStage<AdmittedRequest<Q>> admit(Q request) {
-            CompletionStage<Void> turn = share.take(request.getSerializedSize());
+            int bytes = settings.weightBytes(request.getSerializedSize(), writes.partitionsMax(request));
+            CompletionStage<Void> turn = share.take(bytes);
             return turn.handle((taken, refused) -> {
-                if (refused == null) admitted(request.getSerializedSize());
-                return new AdmittedRequest<>(request, turn);
+                if (refused == null) admitted(bytes);
+                return new AdmittedRequest<>(request, bytes, turn);
             });
         }
 
@@ -95,7 +96,7 @@ final class ProduceStreamCall {
             CompletionStage<R> answer =
                     started.thenCompose(response -> response).exceptionally(failure -> refused(request, failure));
             if (admitted.turn.toCompletableFuture().isCompletedExceptionally()) return answer;
-            int bytes = request.getSerializedSize();
+            int bytes = admitted.bytes;
             if (!used(bytes)) return answer;
             return answer.whenComplete((response, failure) -> share.giveBack(bytes));
         }

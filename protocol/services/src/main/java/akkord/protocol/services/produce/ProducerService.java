@@ -14,18 +14,20 @@ import java.util.function.Supplier;
 public final class ProducerService implements Producer {
 
     private final ProduceCall produce;
+    private final ProduceSettings settings;
     private final InFlightBytes inFlight;
     private final ProduceStreamCall stream;
 
     public ProducerService(ProduceCall produce, ProduceSettings settings) {
         this.produce = produce;
+        this.settings = settings;
         this.inFlight = new InFlightBytes(settings.inFlightBytesMax(), settings.waitingMax());
-        this.stream = new ProduceStreamCall(inFlight, settings.inFlightMax());
+        this.stream = new ProduceStreamCall(inFlight, settings);
     }
 
     @Override
     public CompletionStage<ProduceResponse> produce(ProduceRequest in) {
-        int bytes = in.getSerializedSize();
+        int bytes = settings.weightBytes(in.getSerializedSize(), produce.partitionsMax(in));
         return inFlight.take(bytes)
                 .thenCompose(turn -> produce.produce(in).whenComplete((response, failure) -> inFlight.giveBack(bytes)));
     }

@@ -21,6 +21,11 @@ final class RecordWrites implements StreamWrites<ProduceRequest, ProduceResponse
     }
 
     @Override
+    public int partitionsMax(ProduceRequest request) {
+        return produce.partitionsMax(request);
+    }
+
+    @Override
     public CompletionStage<CompletionStage<ProduceResponse>> start(ProduceRequest request) {
         return producer.thenCompose(own -> produce.start(request, writing, own))
                 .thenApply(answer -> answer.thenApply(response -> noted(request, response)));

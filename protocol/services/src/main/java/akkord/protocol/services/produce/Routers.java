@@ -5,8 +5,10 @@ import akkord.protocol.codec.PartitionHash;
 import akkord.protocol.config.RoutingRule;
 import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.transaction.TransactionPosition;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,6 +43,13 @@ final class Routers {
         int partitions = position.partitions(topic);
         if (settings.equals(RoutingSettings.DEFAULT)) return byKey(partitions, position.keyless(topic));
         return byRule(settings, partitions, new AtomicInteger(position.turn(topic))::getAndIncrement);
+    }
+
+    /** The most partitions that the records of one request are routed to. */
+    static int partitionsMax(TopicImage topic, List<NewRecord> records) {
+        boolean spreads = records.stream().anyMatch(NewRecord::hasKey)
+                || !RoutingSettings.of(topic.config()).equals(RoutingSettings.DEFAULT);
+        return spreads ? Math.min(records.size(), topic.partitions().size()) : 1;
     }
 
     private static ToIntFunction<LogRecord> byKey(int partitions, int keyless) {

@@ -26,10 +26,14 @@ final class StreamProducer {
 
     private static final short NO_EPOCH = -1;
     private static final int NO_SEQUENCE = -1;
+    private static final int BLOCK_PARTITIONS = 64;
 
     private final long id;
     private final Duration pause;
     private final Map<TopicPartition, ProducerCore<Write>> cores = new ConcurrentHashMap<>();
+    /** The next epochs of dropped cores, in {@link #block blocks}. */
+    private final Map<TopicPartition, short[]> epochs = new ConcurrentHashMap<>();
+
     private volatile boolean exhausted;
 
     private record Write(
@@ -54,10 +58,11 @@ final class StreamProducer {
             ByteBuffer batches,
             long deadlineMillis,
             Supplier<CompletableFuture<AppendResult>> attempt) {
-        ProducerCore<Write> core = cores.computeIfAbsent(to, first -> new ProducerCore<>(pause.toMillis()));
         Write write = new Write(batches, attempt, new CompletableFuture<>());
-        handle(core, () -> core.append(write, recordCount(batches), deadlineMillis));
-        return write.result;
+        while (true) {
+            ProducerCore<Write> core = cores.computeIfAbsent(to, this::newCore);
+            if (handle(to, core, () -> core.append(write, recordCount(batches), deadlineMillis))) return write.result;
+        }
     }
 
     /** Whether the epochs of some partition are used up, so that its requests are no longer retried. */
@@ -65,30 +70,56 @@ final class StreamProducer {
         return exhausted;
     }
 
-    /** The number of partitions that it has written to, and keeps state for. */
+    /** The number of partitions that it keeps state for. A block of those that have refused it counts as one. */
     int partitionCount() {
-        return cores.size();
+        return cores.size() + epochs.size();
     }
 
-    /** Attempts start under the lock, which keeps their order. Callbacks run after it, because they may call this class again. */
-    private void handle(ProducerCore<Write> core, Supplier<List<ProducerEffect<Write>>> event) {
+    /**
+     * Attempts start under the lock, which keeps their order. Callbacks run after it, because they may call this class again.
+     *
+     * @return false if the core has been dropped, and got no event
+     */
+    private boolean handle(TopicPartition to, ProducerCore<Write> core, Supplier<List<ProducerEffect<Write>>> event) {
         List<Runnable> callbacks = new ArrayList<>(1);
         synchronized (core) {
+            if (!core.equals(cores.get(to))) return false;
             for (ProducerEffect<Write> effect : event.get()) {
                 if (effect instanceof ProducerEffect.Send<Write> send) {
                     CompletableFuture<AppendResult> response = attempt(send);
-                    callbacks.add(() -> response.thenAccept(
-                            result -> handle(core, () -> core.responded(send.request(), result, SteadyTime.millis()))));
+                    callbacks.add(() -> response.thenAccept(result ->
+                            handle(to, core, () -> core.responded(send.request(), result, SteadyTime.millis()))));
                 } else if (effect instanceof ProducerEffect.Complete<Write> complete) {
                     callbacks.add(() -> complete.payload().result.complete(complete.result()));
                 } else if (effect instanceof ProducerEffect.Pause<Write> wait) {
                     CompletableFuture.delayedExecutor(wait.millis(), TimeUnit.MILLISECONDS)
-                            .execute(() -> handle(core, core::pauseEnded));
+                            .execute(() -> handle(to, core, core::pauseEnded));
                 }
             }
             if (core.isExhausted()) exhausted = true;
+            dropIfRefused(to, core);
         }
         callbacks.forEach(Runnable::run);
+        return true;
+    }
+
+    /** Keeps only the epoch after a refusal. Leaders limit the producers that they accept, but nothing limits the refused ones. */
+    private void dropIfRefused(TopicPartition to, ProducerCore<Write> core) {
+        short unused = core.unusedEpoch();
+        if (unused < 0) return;
+        short[] next = epochs.computeIfAbsent(block(to), first -> new short[BLOCK_PARTITIONS]);
+        next[Math.floorMod(to.partition(), BLOCK_PARTITIONS)] = unused;
+        cores.remove(to);
+    }
+
+    private ProducerCore<Write> newCore(TopicPartition to) {
+        short[] next = epochs.get(block(to));
+        return new ProducerCore<>(
+                pause.toMillis(), next == null ? 0 : next[Math.floorMod(to.partition(), BLOCK_PARTITIONS)]);
+    }
+
+    private static TopicPartition block(TopicPartition of) {
+        return new TopicPartition(of.topic(), Math.floorDiv(of.partition(), BLOCK_PARTITIONS));
     }
 
     private CompletableFuture<AppendResult> attempt(ProducerEffect.Send<Write> send) {

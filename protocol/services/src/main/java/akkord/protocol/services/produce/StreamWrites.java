@@ -6,6 +6,9 @@ import java.util.concurrent.CompletionStage;
 /** Writes the requests of one stream. {@link ProduceStreamCall} starts them one at a time, in their order. */
 interface StreamWrites<Q, R> {
 
+    /** The most partitions that the request writes to. */
+    int partitionsMax(Q request);
+
     /** Completes once the request is sent to its partitions, with a stage for the response. Either stage may fail. */
     CompletionStage<CompletionStage<R>> start(Q request);
 

@@ -136,4 +136,25 @@ class StreamProducerTest {
         respond("last -1/-1", refused(ErrorCode.LEADER_NOT_AVAILABLE));
         assertThat(last).isCompletedWithValue(refused(ErrorCode.LEADER_NOT_AVAILABLE));
     }
+
+    @Test
+    void ofPartitionsThatHaveRefusedItOnlyTheEpochsAreKept() {
+        for (short epoch = 0; epoch < 3; epoch++)
+            for (int partition = 0; partition < 640; partition++) {
+                ByteBuffer batch = batch();
+                producer.append(
+                                new TopicPartition("t", partition),
+                                batch,
+                                Long.MAX_VALUE,
+                                () -> CompletableFuture.completedFuture(refused(ErrorCode.POLICY_VIOLATION)))
+                        .join();
+                assertThat(RecordBatch.producerEpoch(batch, 0)).isEqualTo(epoch);
+            }
+        assertThat(producer.partitionCount()).isEqualTo(10);
+
+        append("a");
+        respond("a 3/0", APPENDED);
+        append("b");
+        assertThat(sent).containsExactly("a 3/0", "b 3/2");
+    }
 }
