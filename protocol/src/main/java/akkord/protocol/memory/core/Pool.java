@@ -16,6 +16,8 @@ public enum Pool {
     DOOR_CONNECTIONS(Area.HEAP, 10),
     /** The fixed cost of open calls and streams. */
     CALLS(Area.HEAP, 6),
+    /** The partitions of consumers over gRPC and HTTP. Never waits. */
+    ASSIGNMENTS(Area.HEAP, 6),
     /** Request data that HTTP/2 has received and the call has not read. */
     HTTP2_BUFFERS(Area.HEAP, 8),
     /** Bytes that the HTTP port has read from WebSockets, and their receivers have not taken. Never waits. */

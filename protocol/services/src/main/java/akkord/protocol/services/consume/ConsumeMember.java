@@ -1,5 +1,6 @@
 package akkord.protocol.services.consume;
 
+import akkord.protocol.memory.NodeMemory;
 import akka.Done;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -59,6 +60,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private final TimerScheduler<MemberMessage> timers;
     private final PendingAnswers answers = new PendingAnswers();
     private final RequestRounds rounds;
+    private final AssignmentMemory memory;
     private Phase phase = Phase.NEW;
     private @Nullable Membership membership;
     private @Nullable KnownPartitions known;
@@ -77,6 +79,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         this.timers = timers;
         this.context = context;
         this.rounds = new RequestRounds(actor, timers);
+        this.memory = new AssignmentMemory(NodeMemory.of(actor.getSystem()));
     }
 
     static Behavior<MemberMessage> create(ConsumeContext context) {
@@ -212,7 +215,10 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         else if (synced.why() != null) onRefused(synced.why(), "");
         else {
             phase = Phase.BEGINNING;
-            begin(ConsumerBytes.assigned(synced.assignment()));
+            List<TopicPartition> assigned = ConsumerBytes.assigned(synced.assignment());
+            Refusal full = memory.resize(assigned.size());
+            if (full == null) begin(assigned);
+            else end(full);
         }
     }
 
@@ -377,6 +383,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         taken();
         if (phase == Phase.ENDED) return;
         phase = Phase.ENDED;
+        memory.close();
         rounds.next();
         GroupReading open = reading;
         if (open != null) open.stop();

@@ -1,5 +1,7 @@
 package akkord.protocol.services.monitor;
 
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupType;
@@ -39,9 +41,15 @@ final class GroupLags {
     /** Bounds the memory of {@link #idle}. Larger groups are described for each sample. */
     private static final int IDLE_POSITIONS_MAX = 64;
 
+    /** The totals of a group with more topics are added up under {@link #ALL_TOPICS}. */
+    private static final int TOTALS_MAX = 16;
+
+    private static final String ALL_TOPICS = "(all)";
+
     private final MonitorContext context;
     private final PositionLags positions;
     private final LongSupplier nanos;
+    private final long positionsMax;
     private final Map<String, Reading> readings = new HashMap<>();
     /** The groups without members among those of the last {@link #ofSome}. */
     private final Map<String, Idle> idle = new HashMap<>();
@@ -49,16 +57,24 @@ final class GroupLags {
     private CompletableFuture<List<GroupLag>> round = CompletableFuture.completedFuture(List.of());
     private List<GroupLag> latest = List.of();
     private long staleAtNanos;
+    /** The positions in {@link #readings}. */
+    private long keptPositions;
 
+    /**
+     * @param hash of the positions
+     * @param totals the lag when the group was read, if there was no room for its positions; those are then empty
+     */
     private record Reading(
-            GroupSummary group, int members, List<ReadPosition> positions, long atNanos, boolean rests) {}
+            GroupSummary group, int members, List<ReadPosition> positions, int hash, long atNanos, boolean rests, @Nullable GroupLag totals) {}
 
     /** Taken before a group is described. The metadata counts because a deleted topic takes its offsets with it. */
     private record Version(long ofGroup, long ofMetadata) {}
 
     private record Idle(Reading reading, Version version) {}
 
-    GroupLags(MonitorContext context, PositionLags positions, LongSupplier nanos) {
+    /** @param positionsMax of all groups together; further groups are reported only by their totals */
+    GroupLags(MonitorContext context, PositionLags positions, LongSupplier nanos, long positionsMax) {
+        this.positionsMax = positionsMax;
         this.context = context;
         this.positions = positions;
         this.nanos = nanos;
@@ -79,7 +95,7 @@ final class GroupLags {
                 .thenComposeAsync(
                         described -> {
                             Reading reading = reading(described);
-                            readings.replace(group, reading);
+                            if (readings.containsKey(group) && fits(group, reading)) keep(group, reading);
                             return measure(List.of(reading));
                         },
                         context.thread());
@@ -108,6 +124,7 @@ final class GroupLags {
 
     private CompletableFuture<List<GroupLag>> readAndMeasure(List<GroupListing> listed) {
         readings.keySet().retainAll(listed.stream().map(GroupListing::group).collect(Collectors.toSet()));
+        keptPositions = readings.values().stream().mapToLong(GroupLags::size).sum();
         return inLanes(due(listed), this::read)
                 .thenComposeAsync(read -> measure(List.copyOf(readings.values())), context.thread());
     }
@@ -125,12 +142,18 @@ final class GroupLags {
             if (last != null && last.version.equals(version)) answered.add(last.reading);
             else due.put(group, version);
         }
+        AtomicLong room = new AtomicLong(positionsMax / 4);
         return inLanes(List.copyOf(due.keySet()), group -> context.inTime(() -> describe(group))
-                        .thenAcceptAsync(
-                                answer -> answer.map(this::reading).ifPresent(reading -> {
-                                    answered.add(reading);
+                        .thenComposeAsync(
+                                answer -> {
+                                    if (answer.isEmpty()) return CompletableFuture.allOf();
+                                    Reading reading = reading(answer.get());
                                     keepIfIdle(reading, Objects.requireNonNull(due.get(group)));
-                                }),
+                                    if (room.addAndGet(-size(reading)) < 0)
+                                        return totals(reading).thenAcceptAsync(answered::add, context.thread());
+                                    answered.add(reading);
+                                    return CompletableFuture.allOf();
+                                },
                                 context.thread()))
                 .thenComposeAsync(read -> measure(answered), context.thread());
     }
@@ -174,10 +197,46 @@ final class GroupLags {
     /** A group that does not answer is left out: its former offsets would show a lag that it may not have. */
     private CompletableFuture<Void> read(String group) {
         return context.inTime(() -> describe(group))
-                .thenAcceptAsync(
-                        answer -> answer.ifPresentOrElse(
-                                described -> readings.put(group, reading(described)), () -> readings.remove(group)),
+                .thenComposeAsync(
+                        answer -> {
+                            Reading reading = answer.map(this::reading).orElse(null);
+                            if (reading == null) keptPositions -= size(readings.remove(group));
+                            else if (fits(group, reading)) keep(group, reading);
+                            else return totals(reading).thenAcceptAsync(small -> keep(group, small), context.thread());
+                            return CompletableFuture.allOf();
+                        },
                         context.thread());
+    }
+
+    /** A group grows only by half of what is left, so that large groups leave room for small ones. */
+    private boolean fits(String group, Reading reading) {
+        return size(reading) - size(readings.get(group)) <= (positionsMax - keptPositions) / 2;
+    }
+
+    private void keep(String group, Reading reading) {
+        keptPositions += size(reading) - size(readings.put(group, reading));
+    }
+
+    private static long size(@Nullable Reading reading) {
+        return reading == null ? 0 : reading.positions().size();
+    }
+
+    /** Measures the group now, and drops its positions. */
+    private CompletableFuture<Reading> totals(Reading whole) {
+        return measure(List.of(whole)).thenApply(one -> new Reading(
+                whole.group(), whole.members(), List.of(), whole.hash(), whole.atNanos(), whole.rests(), totals(one.get(0))));
+    }
+
+    private static GroupLag totals(GroupLag whole) {
+        GroupLag.Builder totals = whole.toBuilder().clearTopics();
+        TopicLag.Builder all = TopicLag.newBuilder().setTopic(ALL_TOPICS);
+        for (TopicLag topic : whole.getTopicsList()) {
+            totals.addTopics(topic.toBuilder().clearPositions());
+            all.setLag(all.getLag() + topic.getLag())
+                    .setLagMs(Math.max(all.getLagMs(), topic.getLagMs()))
+                    .setUnknown(all.getUnknown() + topic.getUnknown());
+        }
+        return (totals.getTopicsCount() <= TOTALS_MAX ? totals : totals.clearTopics().addTopics(all)).build();
     }
 
     private CompletionStage<DescribeGroupResponse> describe(String group) {
@@ -188,17 +247,18 @@ final class GroupLags {
     private Reading reading(DescribeGroupResponse described) {
         List<ReadPosition> read = described.getOffsetsList().stream()
                 .map(offset -> ReadPosition.newBuilder()
-                        .setTopic(offset.getTopic())
+                        .setTopic(offset.getTopic().intern())
                         .setPartition(offset.getPartition())
                         .setOffset(offset.getOffset())
                         .setDone(offset.getDone())
                         .build())
                 .toList();
         Reading before = readings.get(described.getGroup().getName());
+        int hash = read.hashCode();
         boolean rests = described.getMembersCount() == 0
                 && before != null
-                && before.positions().equals(read);
-        return new Reading(described.getGroup(), described.getMembersCount(), read, nanos.getAsLong(), rests);
+                && before.hash() == hash;
+        return new Reading(described.getGroup(), described.getMembersCount(), read, hash, nanos.getAsLong(), rests, null);
     }
 
     private CompletableFuture<List<GroupLag>> measure(List<Reading> groups) {
@@ -214,6 +274,7 @@ final class GroupLags {
     }
 
     private static GroupLag lag(Reading reading, Map<ReadPosition, ReadPosition> measured) {
+        if (reading.totals != null) return reading.totals;
         Map<String, TopicLag.Builder> topics = new TreeMap<>();
         for (ReadPosition asked : reading.positions()) {
             ReadPosition position = measured.getOrDefault(asked, asked);

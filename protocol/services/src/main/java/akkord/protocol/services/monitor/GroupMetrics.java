@@ -1,5 +1,6 @@
 package akkord.protocol.services.monitor;
 
+import java.util.stream.Stream;
 import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupType;
 import akkord.protocol.grpc.v1.GroupLag;
@@ -32,7 +33,7 @@ final class GroupMetrics {
                             List.of(group.getGroup().getName(), at.getTopic(), Integer.toString(at.getPartition())),
                             at));
         List<Row> measured =
-                rows.stream().filter(row -> row.position().hasEndOffset()).toList();
+                Stream.concat(rows.stream().filter(row -> row.position().hasEndOffset()), groups.stream().flatMap(GroupMetrics::totals)).toList();
         String[] labels = {"consumergroup", "topic", "partition"};
         return List.of(
                 Metric.named(Kind.GAUGE, "kafka_consumergroup_members", "Members of a group.", "consumergroup")
@@ -47,6 +48,15 @@ final class GroupMetrics {
                         .over(measured, Row::labels, row -> row.position().getLagMs() / 1e3),
                 Metric.named(Kind.GAUGE, "kafka_consumergroup_current_offset", "The committed offset.", labels)
                         .over(rows, Row::labels, row -> row.position().getOffset()));
+    }
+
+    /** For a group whose positions were not kept. A sum that is known only in part would look like a recovery. */
+    private static Stream<Row> totals(GroupLag group) {
+        return group.getTopicsList().stream()
+                .filter(topic -> topic.getPositionsCount() == 0 && topic.getUnknown() == 0)
+                .map(topic -> new Row(
+                        List.of(group.getGroup().getName(), topic.getTopic(), "all"),
+                        ReadPosition.newBuilder().setLag(topic.getLag()).setLagMs(topic.getLagMs()).build()));
     }
 
     /** As in Kafka, these count the groups of the classic protocol only. */

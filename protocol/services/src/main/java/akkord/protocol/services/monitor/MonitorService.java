@@ -46,6 +46,9 @@ public final class MonitorService implements Monitor {
 
     public static final String DISPATCHER = "akkord.metrics-dispatcher";
 
+    /** A group's position takes up to 400 bytes during a scrape, so these take an eighth of the heap. */
+    private static final long POSITIONS_MAX = Runtime.getRuntime().maxMemory() / 8 / 400;
+
     private final MonitorContext context;
     private final List<Reporter> reporters = new CopyOnWriteArrayList<>();
     private final QueueMeasures queueMeasures;
@@ -65,7 +68,7 @@ public final class MonitorService implements Monitor {
         calls = new Semaphore(context.settings().callsWaitingMax());
         usages = new Usages(context, throughputs);
         positions = Suppliers.memoize(() -> new PositionLags(context));
-        lags = Suppliers.memoize(() -> new GroupLags(context, positions.get(), System::nanoTime));
+        lags = Suppliers.memoize(() -> new GroupLags(context, positions.get(), System::nanoTime, POSITIONS_MAX));
         histories = Suppliers.memoize(() -> new Histories(context, throughputs, lags, queueMeasures));
         sampler = new Sampler(context, throughputs, this::families);
         reporters.addAll(List.of(

@@ -1,5 +1,6 @@
 package akkord.protocol.services.monitor;
 
+import akkord.protocol.grpc.v1.GroupLag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.domain.ErrorCode;
@@ -48,7 +49,7 @@ class GroupLagsTest implements MetadataCache {
             Runnable::run,
             MonitorSettings.from(ConfigFactory.parseString("resting-groups-asked-max = 2")
                     .withFallback(ConfigFactory.load().getConfig("akkord.metrics"))));
-    private final GroupLags lags = new GroupLags(context, new PositionLags(context), () -> nanos);
+    private final GroupLags lags = new GroupLags(context, new PositionLags(context), () -> nanos, 20);
 
     @Test
     void thoseWhoAskTogetherShareARound() {
@@ -112,6 +113,22 @@ class GroupLagsTest implements MetadataCache {
         sampledOffsets();
 
         assertThat(asked).containsExactlyInAnyOrder("shared", "unknown");
+    }
+
+    @Test
+    void groupsBeyondTheLimitOfPositionsHaveOnlyTotals() {
+        for (int group = 0; group < 30; group++) offsets.put("g" + group, 1L);
+        askedAfter(0);
+        askedAfter(5);
+
+        assertThat(askedAfter(5)).as("all rest").isEmpty();
+        assertThat(positionsOfAll(lags.fresh().join())).isEqualTo(19);
+        assertThat(positionsOfAll(lags.ofSome(List.copyOf(offsets.keySet())).join())).isEqualTo(5);
+    }
+
+    private int positionsOfAll(List<GroupLag> groups) {
+        assertThat(groups).hasSize(offsets.size()).allMatch(lag -> lag.getTopics(0).getUnknown() == 1);
+        return groups.stream().mapToInt(lag -> lag.getTopics(0).getPositionsCount()).sum();
     }
 
     private List<Long> sampledOffsets() {

@@ -1,5 +1,9 @@
 package akkord.protocol.door.http.consumer;
 
+import akkord.protocol.domain.RefusedException;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.services.consume.AssignmentMemory;
+import akkord.protocol.memory.NodeMemory;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.domain.TopicPartition;
@@ -57,6 +61,9 @@ final class ConsumerInstance {
     private final ConsumerOptions options;
     private final Turns turns;
     private final HeldRecords.Share share;
+    /** Counts a manual assignment. A group's member counts its own. */
+    private final AssignmentMemory memory;
+
     private final AtomicLong polls = new AtomicLong();
     private final ConsumerPositions positions = new ConsumerPositions();
     /** The ids of the manually assigned topics, by name. */
@@ -74,6 +81,7 @@ final class ConsumerInstance {
 
     ConsumerInstance(HttpContext context, ConsumerSettings settings, ConsumerOptions options, HeldRecords.Share share) {
         this.share = share;
+        this.memory = new AssignmentMemory(NodeMemory.of(context.system()));
         this.context = context;
         this.settings = settings;
         this.options = options;
@@ -123,7 +131,11 @@ final class ConsumerInstance {
                     partitions.stream().map(TopicPartition::topic).distinct().toList())
                 allowed = allowed.thenCompose(before -> HttpError.ifFound(() -> topics.describe(name)));
             return allowed.thenCompose(all -> commitAutomatically(topics))
-                    .thenRun(() -> positions.assign(partitions))
+                    .thenRun(() -> {
+ Refusal full = memory.resize(partitions.size());
+ if (full != null) throw new RefusedException(full);
+ positions.assign(partitions);
+})
                     .thenCompose(assigned -> checkTopics(topics))
                     .thenCompose(checked -> findPositions(topics));
         });
@@ -178,6 +190,7 @@ final class ConsumerInstance {
         return turns.next(() -> {
             isClosed = true;
             share.close();
+            memory.close();
             return leave();
         });
     }
@@ -438,6 +451,7 @@ final class ConsumerInstance {
         GroupMembership left = membership;
         membership = null;
         positions.assign(List.of());
+        memory.resize(0);
         topicIds.clear();
         partitionCounts.clear();
         return left == null ? DONE : left.leave();

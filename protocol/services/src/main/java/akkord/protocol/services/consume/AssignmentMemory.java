@@ -1,0 +1,52 @@
+package akkord.protocol.services.consume;
+
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.memory.MemoryAccount;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.Pool;
+import org.jspecify.annotations.Nullable;
+
+/** The memory that this node needs for the partitions of one consumer: its positions, fetches and commits. One thread at a time. */
+public final class AssignmentMemory implements AutoCloseable {
+
+    private static final long PARTITION_BYTES = 640;
+
+    /** Part of a consumer's fixed cost, so they are never refused. */
+    private static final int INCLUDED_PARTITIONS = 32;
+
+    /** Larger assignments leave the last eighth of the pool to smaller ones. */
+    private static final int SMALL_PARTITIONS_MAX = 256;
+
+    private final MemoryBudget memory;
+    private final MemoryAccount account;
+    private long heldBytes;
+
+    public AssignmentMemory(MemoryBudget memory) {
+        this.memory = memory;
+        this.account = memory.open(Pool.ASSIGNMENTS);
+    }
+
+    /** Counts this many partitions in place of the former ones. Returns why they do not fit, or null. */
+    public @Nullable Refusal resize(int partitions) {
+        long bytes = PARTITION_BYTES * Math.max(0, partitions - INCLUDED_PARTITIONS);
+        long bytesMax = memory.limits().max(Pool.ASSIGNMENTS) / 8 * (partitions <= SMALL_PARTITIONS_MAX ? 8 : 7);
+        // tryReserve would also fail during a short burst of requests in another pool.
+        account.set(bytes);
+        if (bytes <= heldBytes || memory.held(Pool.ASSIGNMENTS) <= bytesMax) {
+            heldBytes = bytes;
+            return null;
+        }
+
+        account.set(heldBytes);
+        return new Refusal(
+                ErrorCode.POLICY_VIOLATION,
+                "this node has no memory for another consumer of " + partitions
+                        + " partitions: use another node, close consumers, or raise AKKORD_HEAP");
+    }
+
+    @Override
+    public void close() {
+        account.close();
+    }
+}
