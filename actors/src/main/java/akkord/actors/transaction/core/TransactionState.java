@@ -11,9 +11,6 @@ import akkord.protocol.transaction.TransactionMarker;
 import akkord.protocol.transaction.TransactionNumber;
 import akkord.protocol.transaction.TransactionPhase;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -94,8 +91,8 @@ public record TransactionState(
                 timeoutMillis,
                 joined.transaction(),
                 isOpen ? startMillis : joined.atMillis(),
-                both(partitions, joined.partitions()),
-                both(groups, joined.groups()),
+                AppendedSet.of(partitions, joined.partitions()),
+                AppendedSet.of(groups, joined.groups()),
                 outcome,
                 joined.atMillis(),
                 initRequest);
@@ -137,14 +134,6 @@ public record TransactionState(
                 outcome,
                 completed.atMillis(),
                 initRequest);
-    }
-
-    /** The union in insertion order. The order of {@link Set#copyOf} differs between JVMs. */
-    private static <T> Set<T> both(Set<T> some, Collection<T> more) {
-        if (more.isEmpty()) return some;
-        Set<T> all = new LinkedHashSet<>(some);
-        all.addAll(more);
-        return Collections.unmodifiableSet(all);
     }
 
     /** Whether the outcome is decided but not all participants have acknowledged it. */

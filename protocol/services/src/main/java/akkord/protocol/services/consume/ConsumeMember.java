@@ -1,6 +1,5 @@
 package akkord.protocol.services.consume;
 
-import akkord.protocol.memory.NodeMemory;
 import akka.Done;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -18,6 +17,8 @@ import akkord.protocol.grpc.v1.CommitPositions;
 import akkord.protocol.grpc.v1.Delivery;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.JoinConsumers;
+import akkord.protocol.memory.AssignmentMemory;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.services.consume.MemberMessage.ClientRequest;
 import akkord.protocol.services.consume.MemberMessage.Continuation;

@@ -1,7 +1,5 @@
 package akkord.protocol.services.monitor;
 
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupType;
@@ -23,9 +21,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lag of the groups that this node coordinates. Measured only on demand, in one round shared by all callers.
@@ -65,7 +65,13 @@ final class GroupLags {
      * @param totals the lag when the group was read, if there was no room for its positions; those are then empty
      */
     private record Reading(
-            GroupSummary group, int members, List<ReadPosition> positions, int hash, long atNanos, boolean rests, @Nullable GroupLag totals) {}
+            GroupSummary group,
+            int members,
+            List<ReadPosition> positions,
+            int hash,
+            long atNanos,
+            boolean rests,
+            @Nullable GroupLag totals) {}
 
     /** Taken before a group is described. The metadata counts because a deleted topic takes its offsets with it. */
     private record Version(long ofGroup, long ofMetadata) {}
@@ -223,8 +229,15 @@ final class GroupLags {
 
     /** Measures the group now, and drops its positions. */
     private CompletableFuture<Reading> totals(Reading whole) {
-        return measure(List.of(whole)).thenApply(one -> new Reading(
-                whole.group(), whole.members(), List.of(), whole.hash(), whole.atNanos(), whole.rests(), totals(one.get(0))));
+        return measure(List.of(whole))
+                .thenApply(one -> new Reading(
+                        whole.group(),
+                        whole.members(),
+                        List.of(),
+                        whole.hash(),
+                        whole.atNanos(),
+                        whole.rests(),
+                        totals(one.get(0))));
     }
 
     private static GroupLag totals(GroupLag whole) {
@@ -236,7 +249,10 @@ final class GroupLags {
                     .setLagMs(Math.max(all.getLagMs(), topic.getLagMs()))
                     .setUnknown(all.getUnknown() + topic.getUnknown());
         }
-        return (totals.getTopicsCount() <= TOTALS_MAX ? totals : totals.clearTopics().addTopics(all)).build();
+        return (totals.getTopicsCount() <= TOTALS_MAX
+                        ? totals
+                        : totals.clearTopics().addTopics(all))
+                .build();
     }
 
     private CompletionStage<DescribeGroupResponse> describe(String group) {
@@ -255,10 +271,9 @@ final class GroupLags {
                 .toList();
         Reading before = readings.get(described.getGroup().getName());
         int hash = read.hashCode();
-        boolean rests = described.getMembersCount() == 0
-                && before != null
-                && before.hash() == hash;
-        return new Reading(described.getGroup(), described.getMembersCount(), read, hash, nanos.getAsLong(), rests, null);
+        boolean rests = described.getMembersCount() == 0 && before != null && before.hash() == hash;
+        return new Reading(
+                described.getGroup(), described.getMembersCount(), read, hash, nanos.getAsLong(), rests, null);
     }
 
     private CompletableFuture<List<GroupLag>> measure(List<Reading> groups) {

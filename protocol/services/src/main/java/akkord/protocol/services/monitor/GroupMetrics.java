@@ -1,6 +1,5 @@
 package akkord.protocol.services.monitor;
 
-import java.util.stream.Stream;
 import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupType;
 import akkord.protocol.grpc.v1.GroupLag;
@@ -13,6 +12,7 @@ import akkord.protocol.metrics.Metric.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The lag of groups, under the names of kafka_exporter where that has one, and their number. */
 final class GroupMetrics {
@@ -32,8 +32,10 @@ final class GroupMetrics {
                     rows.add(new Row(
                             List.of(group.getGroup().getName(), at.getTopic(), Integer.toString(at.getPartition())),
                             at));
-        List<Row> measured =
-                Stream.concat(rows.stream().filter(row -> row.position().hasEndOffset()), groups.stream().flatMap(GroupMetrics::totals)).toList();
+        List<Row> measured = Stream.concat(
+                        rows.stream().filter(row -> row.position().hasEndOffset()),
+                        groups.stream().flatMap(GroupMetrics::totals))
+                .toList();
         String[] labels = {"consumergroup", "topic", "partition"};
         return List.of(
                 Metric.named(Kind.GAUGE, "kafka_consumergroup_members", "Members of a group.", "consumergroup")
@@ -56,7 +58,10 @@ final class GroupMetrics {
                 .filter(topic -> topic.getPositionsCount() == 0 && topic.getUnknown() == 0)
                 .map(topic -> new Row(
                         List.of(group.getGroup().getName(), topic.getTopic(), "all"),
-                        ReadPosition.newBuilder().setLag(topic.getLag()).setLagMs(topic.getLagMs()).build()));
+                        ReadPosition.newBuilder()
+                                .setLag(topic.getLag())
+                                .setLagMs(topic.getLagMs())
+                                .build()));
     }
 
     /** As in Kafka, these count the groups of the classic protocol only. */

@@ -219,10 +219,14 @@ public final class ProduceCall implements OwnWrites {
     /** The most partitions that the request writes to; 1 if its topic is not known yet. */
     int partitionsMax(ProduceRequest request) {
         if (request.hasPartition()) return 1;
-        return metadata.image()
-                .topic(request.getTopic())
-                .map(topic -> Routers.partitionsMax(topic, request.getRecordsList()))
-                .orElse(1);
+        try {
+            return metadata.image()
+                    .topic(request.getTopic())
+                    .map(topic -> Routers.partitionsMax(topic, request.getRecordsList()))
+                    .orElse(1);
+        } catch (RuntimeException reportedByTheWrite) {
+            return 1;
+        }
     }
 
     /** Creates the per-call state for {@link #start}. */

@@ -1,6 +1,5 @@
 package akkord.protocol.services.monitor;
 
-import akkord.protocol.grpc.v1.GroupLag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.domain.ErrorCode;
@@ -10,6 +9,7 @@ import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupType;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeGroupResponse;
+import akkord.protocol.grpc.v1.GroupLag;
 import akkord.protocol.grpc.v1.GroupOffset;
 import akkord.protocol.grpc.v1.GroupSummary;
 import akkord.protocol.metadata.MetadataCache;
@@ -123,12 +123,17 @@ class GroupLagsTest implements MetadataCache {
 
         assertThat(askedAfter(5)).as("all rest").isEmpty();
         assertThat(positionsOfAll(lags.fresh().join())).isEqualTo(19);
-        assertThat(positionsOfAll(lags.ofSome(List.copyOf(offsets.keySet())).join())).isEqualTo(5);
+        assertThat(positionsOfAll(lags.ofSome(List.copyOf(offsets.keySet())).join()))
+                .isEqualTo(5);
     }
 
     private int positionsOfAll(List<GroupLag> groups) {
-        assertThat(groups).hasSize(offsets.size()).allMatch(lag -> lag.getTopics(0).getUnknown() == 1);
-        return groups.stream().mapToInt(lag -> lag.getTopics(0).getPositionsCount()).sum();
+        assertThat(groups)
+                .hasSize(offsets.size())
+                .allMatch(lag -> lag.getTopics(0).getUnknown() == 1);
+        return groups.stream()
+                .mapToInt(lag -> lag.getTopics(0).getPositionsCount())
+                .sum();
     }
 
     private List<Long> sampledOffsets() {

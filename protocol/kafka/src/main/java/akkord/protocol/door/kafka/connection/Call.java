@@ -321,6 +321,10 @@ public final class Call {
         return elements;
     }
 
+    long elementBytes() {
+        return ConnectionMemory.elementBytes(kind.key(), elements);
+    }
+
     boolean isListing() {
         return isListing;
     }

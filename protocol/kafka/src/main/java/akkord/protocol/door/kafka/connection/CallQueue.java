@@ -29,6 +29,7 @@ final class CallQueue {
     private final ArrayDeque<Call> underWay = new ArrayDeque<>();
     private long requestBytesUnderWay;
     private long requestElementsUnderWay;
+    private long elementBytesUnderWay;
     private int listingsUnderWay;
     private long regionBytesUnsent;
     private long bufferBytesUnsent;
@@ -75,6 +76,7 @@ final class CallQueue {
         underWay.add(call);
         requestBytesUnderWay += call.frameBytes();
         requestElementsUnderWay += call.elements();
+        elementBytesUnderWay += call.elementBytes();
         if (call.isListing()) listingsUnderWay++;
     }
 
@@ -114,6 +116,7 @@ final class CallQueue {
             Call head = underWay.remove();
             requestBytesUnderWay -= head.frameBytes();
             requestElementsUnderWay -= head.elements();
+            elementBytesUnderWay -= head.elementBytes();
             if (head.isListing()) listingsUnderWay--;
             written |= conclude(head);
         }
@@ -178,8 +181,8 @@ final class CallQueue {
         return underWay.size();
     }
 
-    long heldElements() {
-        return requestElementsUnderWay;
+    long heldElementBytes() {
+        return elementBytesUnderWay;
     }
 
     /** The total of bytes that the client has read after they were queued for it. */

@@ -166,7 +166,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         calls.add(call);
         held.countIfMany(calls);
         services.counters().requests().increment();
-        if (!held.admitsElements(decoded.elements())) call.fail(new TimeoutException(MemoryAccount.EXHAUSTED));
+        if (!held.admitsElements(call.elementBytes())) call.fail(new TimeoutException(MemoryAccount.EXHAUSTED));
         else if (throttled == null) dispatch(kind, call, decoded);
         else throttled.whenDue(decoded.body(), mute, () -> dispatch(kind, call, decoded));
     }

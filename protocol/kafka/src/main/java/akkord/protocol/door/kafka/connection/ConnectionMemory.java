@@ -4,6 +4,7 @@ import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +24,14 @@ final class ConnectionMemory {
     /** An element of a request, and the matching element of its response. */
     private static final long ELEMENT_BYTES = 128;
 
-    /** A request with fewer elements is counted, but never refused. */
-    private static final int REFUSED_ELEMENTS_MIN = 2048;
+    /** A partition of a produce request, with its append and its call to a transaction's coordinator. */
+    private static final long APPEND_BYTES = 2048;
+
+    /** So many partitions of a produce request count as plain elements, which keeps ordinary requests below a step. */
+    private static final int FEW_APPENDS = 16;
+
+    /** A request whose elements take less is counted, but never refused. */
+    private static final long REFUSED_BYTES_MIN = 256 << 10;
 
     /** A node's request waits like a client's beyond this size; a follower's fetch is smaller. */
     private static final long NODE_REQUEST_BYTES_MAX = 1 << 20;
@@ -96,19 +103,24 @@ final class ConnectionMemory {
         receivingBytes = 0;
     }
 
-    /** False if a request with so many elements must be refused. */
-    boolean admitsElements(int elements) {
-        if (elements < REFUSED_ELEMENTS_MIN || isOfNode) return true;
-        if (!decoded.tryReserve(elements * ELEMENT_BYTES)) return false;
-        decodedBytes += elements * ELEMENT_BYTES;
+    /** The heap that a request's elements take until it is answered. */
+    static long elementBytes(ApiKeys key, int elements) {
+        int appends = key == ApiKeys.PRODUCE ? Math.max(0, elements - FEW_APPENDS) : 0;
+        return appends * APPEND_BYTES + (elements - appends) * ELEMENT_BYTES;
+    }
+
+    /** False if a request with such {@link #elementBytes} must be refused. */
+    boolean admitsElements(long bytes) {
+        if (bytes < REFUSED_BYTES_MIN || isOfNode) return true;
+        if (!decoded.tryReserve(bytes)) return false;
+        decodedBytes += bytes;
         return true;
     }
 
     /** Counts what the calls hold now. */
     void update(CallQueue calls) {
         long direct = calls.heldBytes() / STEP_BYTES * STEP_BYTES;
-        long heap =
-                (calls.size() * CALL_BYTES + calls.heldElements() * ELEMENT_BYTES) / HEAP_STEP_BYTES * HEAP_STEP_BYTES;
+        long heap = (calls.size() * CALL_BYTES + calls.heldElementBytes()) / HEAP_STEP_BYTES * HEAP_STEP_BYTES;
         if ((direct | heap | inFlightBytes | decodedBytes) == 0) return;
         if (direct != inFlightBytes) inFlight.set(direct);
         if (heap != decodedBytes) decoded.set(heap);

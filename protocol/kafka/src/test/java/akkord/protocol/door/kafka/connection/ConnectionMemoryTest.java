@@ -12,8 +12,11 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,8 +94,41 @@ class ConnectionMemoryTest {
         }
     }
 
+    @Test
+    void thePartitionsOfProduceRequestsCountAsAppends() {
+        int version = 9;
+        RequestRow produce =
+                new RequestRow(ApiKeys.PRODUCE, 3, 13, RequestRow.Where.EVENT_LOOP, (call, request) -> calls.add(call));
+        var topic = new ProduceRequestData.TopicProduceData().setName("t");
+        for (int i = 0; i < 200; i++)
+            topic.partitionData()
+                    .add(new ProduceRequestData.PartitionProduceData()
+                            .setIndex(i)
+                            .setRecords(MemoryRecords.EMPTY));
+        ProduceRequestData request = new ProduceRequestData().setAcks((short) -1);
+        request.topicData().add(topic);
+        try (EmbeddedConnection first = connect(produce);
+                EmbeddedConnection second = connect(produce)) {
+            first.receive(EmbeddedConnection.request(ApiKeys.PRODUCE, version, 0, request));
+            second.receive(EmbeddedConnection.request(ApiKeys.PRODUCE, version, 0, request));
+
+            assertThat(calls).hasSize(1);
+            assertThat(second.answer(ApiKeys.PRODUCE, version, new ProduceResponseData())
+                            .responses()
+                            .iterator()
+                            .next()
+                            .partitionResponses())
+                    .hasSize(200)
+                    .allMatch(partition -> partition.errorCode() == Errors.REQUEST_TIMED_OUT.code());
+        }
+    }
+
     private EmbeddedConnection connect() {
-        return new EmbeddedConnection(key -> kind, EmbeddedConnection.sharedMemory(), budget, 10_000);
+        return connect(kind);
+    }
+
+    private EmbeddedConnection connect(RequestRow row) {
+        return new EmbeddedConnection(key -> row, EmbeddedConnection.sharedMemory(), budget, 10_000);
     }
 
     private void fillBudget(EmbeddedConnection stalled) {

@@ -1,11 +1,9 @@
 package akkord.protocol.door.http.consumer;
 
-import akkord.protocol.domain.RefusedException;
-import akkord.protocol.domain.Refusal;
-import akkord.protocol.services.consume.AssignmentMemory;
-import akkord.protocol.memory.NodeMemory;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
@@ -17,6 +15,8 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
+import akkord.protocol.memory.AssignmentMemory;
+import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.services.client.HeldRecords;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.client.TopicCalls.Bounds;
@@ -132,10 +132,10 @@ final class ConsumerInstance {
                 allowed = allowed.thenCompose(before -> HttpError.ifFound(() -> topics.describe(name)));
             return allowed.thenCompose(all -> commitAutomatically(topics))
                     .thenRun(() -> {
- Refusal full = memory.resize(partitions.size());
- if (full != null) throw new RefusedException(full);
- positions.assign(partitions);
-})
+                        Refusal full = memory.resize(partitions.size());
+                        if (full != null) throw new RefusedException(full);
+                        positions.assign(partitions);
+                    })
                     .thenCompose(assigned -> checkTopics(topics))
                     .thenCompose(checked -> findPositions(topics));
         });

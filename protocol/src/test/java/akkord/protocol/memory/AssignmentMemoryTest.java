@@ -1,15 +1,15 @@
-package akkord.protocol.services.consume;
+package akkord.protocol.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.MemoryLimits;
 import akkord.protocol.memory.core.Pool;
 import org.junit.jupiter.api.Test;
 
 class AssignmentMemoryTest {
 
-    private final MemoryBudget memory = new MemoryBudget(new MemoryLimits(16 << 20, 16 << 20, 1, 1), Runnable::run, () -> 0);
+    private final MemoryBudget memory =
+            new MemoryBudget(new MemoryLimits(16 << 20, 16 << 20, 1, 1), Runnable::run, () -> 0);
 
     @Test
     void largeAssignmentsLeaveRoomForSmallOnesAndReturnTheirMemory() {
@@ -21,7 +21,9 @@ class AssignmentMemoryTest {
             assertThat(second.resize(300).message()).contains("300 partitions", "AKKORD_HEAP");
             assertThat(memory.held(Pool.ASSIGNMENTS)).isEqualTo(heldBytes);
             assertThat(second.resize(200)).isNull();
-            assertThat(first.resize(8600)).as("the same again after a rebalance").isNull();
+            assertThat(first.resize(8600))
+                    .as("the same again after a rebalance")
+                    .isNull();
 
             assertThat(first.resize(0)).isNull();
             assertThat(second.resize(8600)).isNull();

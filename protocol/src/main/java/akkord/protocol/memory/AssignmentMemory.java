@@ -1,9 +1,7 @@
-package akkord.protocol.services.consume;
+package akkord.protocol.memory;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
-import akkord.protocol.memory.MemoryAccount;
-import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
 import org.jspecify.annotations.Nullable;
 
