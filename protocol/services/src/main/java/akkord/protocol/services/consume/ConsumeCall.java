@@ -10,6 +10,7 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.ConsumeResponse;
 import akkord.protocol.grpc.v1.Consumer;
+import akkord.protocol.memory.NodeMemory;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,9 @@ public final class ConsumeCall implements Consumer {
     public Source<ConsumeResponse, NotUsed> consume(Source<ConsumeRequest, NotUsed> in) {
         return Source.fromMaterializer((materializer, attributes) -> {
                     ActorRef<MemberMessage> member = system.systemActorOf(
-                            ConsumeMember.create(context), "consume-" + UUID.randomUUID(), Props.empty());
+                            ConsumeMember.create(context, NodeMemory.of(system)),
+                            "consume-" + UUID.randomUUID(),
+                            Props.empty());
                     in.mapAsync(1, request -> deliver(member, request))
                             .runWith(
                                     Sink.onComplete(done -> member.tell(MemberMessage.StreamEnd.REQUESTS_ENDED)),

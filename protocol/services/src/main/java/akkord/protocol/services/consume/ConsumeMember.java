@@ -18,7 +18,7 @@ import akkord.protocol.grpc.v1.Delivery;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.memory.AssignmentMemory;
-import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.services.consume.MemberMessage.ClientRequest;
 import akkord.protocol.services.consume.MemberMessage.Continuation;
@@ -75,16 +75,20 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private @Nullable CompletableFuture<Done> taken;
 
     private ConsumeMember(
-            ActorContext<MemberMessage> actor, TimerScheduler<MemberMessage> timers, ConsumeContext context) {
+            ActorContext<MemberMessage> actor,
+            TimerScheduler<MemberMessage> timers,
+            ConsumeContext context,
+            MemoryBudget budget) {
         super(actor);
         this.timers = timers;
         this.context = context;
         this.rounds = new RequestRounds(actor, timers);
-        this.memory = new AssignmentMemory(NodeMemory.of(actor.getSystem()));
+        this.memory = new AssignmentMemory(budget);
     }
 
-    static Behavior<MemberMessage> create(ConsumeContext context) {
-        return Behaviors.setup(actor -> Behaviors.withTimers(timers -> new ConsumeMember(actor, timers, context)));
+    static Behavior<MemberMessage> create(ConsumeContext context, MemoryBudget budget) {
+        return Behaviors.setup(
+                actor -> Behaviors.withTimers(timers -> new ConsumeMember(actor, timers, context, budget)));
     }
 
     @Override

@@ -22,6 +22,8 @@ import akkord.protocol.grpc.v1.Assigned;
 import akkord.protocol.grpc.v1.ConsumeRequest;
 import akkord.protocol.grpc.v1.ConsumeResponse;
 import akkord.protocol.grpc.v1.JoinConsumers;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.MemoryLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,15 +46,17 @@ class OpenTransactionTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final TestProbe<String> asked = kit.createTestProbe();
     private final ShareBench cluster = new ShareBench();
-    private final ActorRef<MemberMessage> member = kit.spawn(ConsumeMember.create(new ConsumeContext(
-            new Group(),
-            cluster,
-            group -> GroupStarts.parse("earliest", 0),
-            group -> true,
-            cluster,
-            cluster,
-            new ConsumeSettings(
-                    Duration.ofMillis(30), PATIENCE, PATIENCE, Duration.ofMillis(10), 500, 5000, PATIENCE))));
+    private final ActorRef<MemberMessage> member = kit.spawn(ConsumeMember.create(
+            new ConsumeContext(
+                    new Group(),
+                    cluster,
+                    group -> GroupStarts.parse("earliest", 0),
+                    group -> true,
+                    cluster,
+                    cluster,
+                    new ConsumeSettings(
+                            Duration.ofMillis(30), PATIENCE, PATIENCE, Duration.ofMillis(10), 500, 5000, PATIENCE)),
+            new MemoryBudget(new MemoryLimits(1 << 20, 1 << 20, 1, 1), Runnable::run, () -> 0)));
     private volatile OffsetsFetched committed = new OffsetsFetched(null, List.of(at(5)), List.of(at(9)));
     private volatile Refusal beatRefusal;
 

@@ -24,6 +24,8 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.memory.MemoryBudget;
+import akkord.protocol.memory.core.MemoryLimits;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
@@ -99,7 +101,8 @@ final class ShareBench implements GroupAccess, ShareAccess, Fetch, MetadataCache
                 Duration.ofSeconds(5));
         ConsumeContext context = new ConsumeContext(
                 this, this, group -> GroupStarts.parse("earliest", 0), group -> !committed, this, this, settings);
-        member = BehaviorTestKit.create(ConsumeMember.create(context));
+        member = BehaviorTestKit.create(ConsumeMember.create(
+                context, new MemoryBudget(new MemoryLimits(1 << 20, 1 << 20, 1, 1), Runnable::run, () -> 0)));
     }
 
     void say(ConsumeRequest request) {
