@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Which groups are woken for their lag, and how often. */
@@ -35,6 +36,7 @@ class GroupLagsTest implements MetadataCache {
     private final Set<String> silent = new HashSet<>();
     private final List<String> asked = new ArrayList<>();
     private long nanos;
+    private int topics = 1;
     private final MonitorContext context = new MonitorContext(
             1,
             "",
@@ -127,6 +129,21 @@ class GroupLagsTest implements MetadataCache {
                 .isEqualTo(5);
     }
 
+    @Test
+    void theTotalsOfMoreThanSixteenTopicsAreAddedUp() {
+        offsets.put("a", 1L);
+        topics = 16;
+        assertThat(lags.fresh().join().get(0).getTopicsList()).hasSize(16);
+
+        topics = 17;
+        askedAfter(5);
+
+        assertThat(lags.fresh().join().get(0).getTopicsList()).singleElement().satisfies(all -> {
+            assertThat(all.getTopic()).isEqualTo("(all)");
+            assertThat(all.getUnknown()).isEqualTo(17);
+        });
+    }
+
     private int positionsOfAll(List<GroupLag> groups) {
         assertThat(groups)
                 .hasSize(offsets.size())
@@ -163,7 +180,12 @@ class GroupLagsTest implements MetadataCache {
                 .setGroup(GroupSummary.newBuilder()
                         .setName(in.getName())
                         .setType(in.getName().equals("shared") ? "share" : "classic"))
-                .addOffsets(GroupOffset.newBuilder().setTopic("t").setOffset(offsets.get(in.getName())))
+                .addAllOffsets(IntStream.range(0, topics)
+                        .mapToObj(topic -> GroupOffset.newBuilder()
+                                .setTopic("t" + topic)
+                                .setOffset(offsets.get(in.getName()))
+                                .build())
+                        .toList())
                 .build());
     }
 
