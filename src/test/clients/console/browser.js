@@ -18,6 +18,9 @@ export const page = await context.newPage();
 const faults = [];
 page.on('pageerror', (error) => faults.push(error.stack));
 page.on('console', (line) => line.type() === 'error' && !line.text().startsWith('Failed to load resource') && faults.push(line.text()));
+// Some tests expect failed requests, so these are only shown beside another failure.
+const failedRequests = [];
+page.on('requestfailed', (request) => failedRequests.push(`${request.url()} ${request.failure().errorText}`));
 after(() => browser.close());
 
 let hasFailed = false;
@@ -31,6 +34,7 @@ export const step = (name, body) => test(name, async (t) => {
   } catch (failure) {
     hasFailed = true;
     t.diagnostic(`${faults} The page says: ${(await page.innerText('body')).replace(/\s+/g, ' ')}`);
+    t.diagnostic(`The last failed requests: ${failedRequests.slice(-5).join(', ')}`);
     throw failure;
   }
 });

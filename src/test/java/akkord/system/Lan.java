@@ -53,7 +53,7 @@ final class Lan implements AutoCloseable {
             if (!roundTrip.isZero()) lan.delay(roundTrip.dividedBy(4));
             lan.build();
         } catch (AssertionError e) {
-            lan.remove();
+            lan.close();
             Assumptions.abort("links can be cut only where namespaces can be made: " + e.getMessage());
         }
         return lan;
@@ -79,8 +79,9 @@ final class Lan implements AutoCloseable {
     }
 
     private void build() {
+        withoutIpv6(bridge(network));
         must("link set " + bridge(network) + " address " + hardware("fe") + " up");
-        must("addr add " + host(254) + "/24 dev " + bridge(network));
+        HostAddresses.change(() -> must("addr add " + host(254) + "/24 dev " + bridge(network)));
         for (int node = 1; node <= size; node++) plugIn(node);
         for (int from = 1; from <= size; from++) for (int to = 1; to <= size; to++) if (from != to) heal(from, to);
     }
@@ -89,10 +90,16 @@ final class Lan implements AutoCloseable {
         must("netns add " + name(node));
         String eth0 = " name eth0 address " + hardware(node) + " netns " + name(node);
         must(delays == null ? "link add " + name(node) + " type veth peer" + eth0 : "link set " + farEnd(node) + eth0);
+        withoutIpv6(name(node));
         must("link set " + name(node) + " master " + bridge(network) + " up");
         must("-n " + name(node) + " addr add " + host(node) + "/24 dev eth0");
         must("-n " + name(node) + " link set lo up");
         must("-n " + name(node) + " link set eth0 up");
+    }
+
+    /** Otherwise the kernel adds a link-local address later, outside of {@link HostAddresses}. A kernel without IPv6 may refuse this. */
+    private static void withoutIpv6(String device) {
+        ip("link set " + device + " addrgenmode none");
     }
 
     /** Replaces the node's namespace by one with a new address. What runs in the old one can close no connection any more. */
@@ -232,6 +239,6 @@ final class Lan implements AutoCloseable {
 
     @Override
     public void close() {
-        remove();
+        HostAddresses.change(this::remove);
     }
 }

@@ -64,9 +64,9 @@ class MqttClientsTest {
     void mqttJsWorksAlsoInABrowserAndTheConsoleShowsItsClientAndRetainedMessage() {
         Debian.needs("chromium", "/usr/bin/chromium");
 
-        Ran.of(new ProcessBuilder("/usr/bin/node", "client.js", PORT, node.server(), "console.png")
-                        .directory(NodePackages.installed("mqtt").toFile()))
-                .succeeded();
+        ProcessBuilder script = new ProcessBuilder("/usr/bin/node", "client.js", PORT, node.server(), "console.png")
+                .directory(NodePackages.installed("mqtt").toFile());
+        HostAddresses.unchangedDuring(() -> Ran.of(script)).succeeded();
     }
 
     @Test

@@ -55,9 +55,9 @@ class StompClientsTest {
         try (StompClient client = StompClient.open(PORT).connect()) {
             client.send("/queue/for-browser", "größe", "trace:a\\cb").subscribe("/queue/from-browser");
 
-            Ran.of(new ProcessBuilder("/usr/bin/node", "browser.js", node.server())
-                            .directory(NodePackages.installed("stomp").toFile()))
-                    .succeeded();
+            ProcessBuilder script = new ProcessBuilder("/usr/bin/node", "browser.js", node.server())
+                    .directory(NodePackages.installed("stomp").toFile());
+            HostAddresses.unchangedDuring(() -> Ran.of(script)).succeeded();
 
             StompClient.Received result = client.message();
             assertThat(result.body()).isEqualTo("größe!");

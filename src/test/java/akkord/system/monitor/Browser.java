@@ -2,6 +2,7 @@ package akkord.system.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.system.HostAddresses;
 import akkord.system.RunningNode;
 import akkord.system.kafka.Debian;
 import akkord.system.kafka.NodePackages;
@@ -31,7 +32,7 @@ public final class Browser {
                         node.kafkaServer()));
         command.environment().put("SCREENSHOTS", System.getProperty("akkord.screenshots", ""));
         command.environment().putAll(environment);
-        Ran ran = Ran.of(command, new byte[0], MINUTES_MAX);
+        Ran ran = HostAddresses.unchangedDuring(() -> Ran.of(command, new byte[0], MINUTES_MAX));
         assertThat(ran.exitCode()).as("%s%s", ran, node.logTail()).isZero();
         assertThat(ran.out()).containsPattern("pass [1-9]");
     }
