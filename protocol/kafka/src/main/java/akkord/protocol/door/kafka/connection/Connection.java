@@ -133,10 +133,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     public void frame(ByteBuf frame) {
         liveness.frameEnded();
         if (login.expectsBareToken()) SaslRequests.bareToken(this, frame);
-        else request(frame);
+        else request(frame, false);
     }
 
-    private void request(ByteBuf frame) {
+    private void request(ByteBuf frame, boolean hasMemory) {
         RequestRow kind = services.kinds().find(RequestDecoder.apiKey(frame));
         short version = RequestDecoder.apiVersion(frame);
         if (kind == null || (!kind.honours(version) && kind.key() != ApiKeys.API_VERSIONS)) {
@@ -159,6 +159,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             hangUp("its " + kind.key().name + " request is malformed: " + malformed.getMessage());
             return;
         }
+        // A produce request waits for memory, because a client with acks=0 or without retries would lose its records.
+        boolean waits = kind.key() == ApiKeys.PRODUCE;
+        long bytes = ConnectionMemory.elementBytes(kind.key(), decoded.elements());
+        if (waits && !hasMemory && !held.admitOrKeep(frame, bytes)) return;
+
         Call call = new Call(this, kind, frame, decoded);
         listed.onRequest(login, call.clientId(), decoded.body());
         ThrottledCall throttled = ThrottledCall.of(services.quotas(), call, decoded.body());
@@ -166,7 +171,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         calls.add(call);
         held.countIfMany(calls);
         services.counters().requests().increment();
-        if (!held.admitsElements(call.elementBytes())) call.fail(new TimeoutException(MemoryAccount.EXHAUSTED));
+        if (!waits && !held.admitsElements(bytes)) call.fail(new TimeoutException(MemoryAccount.EXHAUSTED));
         else if (throttled == null) dispatch(kind, call, decoded);
         else throttled.whenDue(decoded.body(), mute, () -> dispatch(kind, call, decoded));
     }
@@ -263,6 +268,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     private void readOnOrOff() {
         if (frames.awaitsRoom() && !room.isWaiting()) frames.roomAgain();
+        ByteBuf admitted = mayDecode() ? held.takeAdmitted() : null;
+        if (admitted != null) request(admitted, true);
         if (isReady()) frames.deliver();
         boolean ready = isReady();
         channel.config().setAutoRead(ready || answeredForeignProtocol);
@@ -365,9 +372,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         drain();
     }
 
-    /** Frees everything, unless buffered requests wait for earlier ones. The end of each of those causes another drain. */
+    /** Frees everything, unless buffered requests wait for earlier ones or for memory. The end of each wait causes another drain. */
     private void finishInput() {
-        if (!calls.isEmpty() && frames.unreadBytes() > 0 && mayDecode()) {
+        boolean waits = held.hasWaitingRequest() || (!calls.isEmpty() && frames.unreadBytes() > 0);
+        if (waits && mayDecode()) {
             calls.hurryAll();
             return;
         }

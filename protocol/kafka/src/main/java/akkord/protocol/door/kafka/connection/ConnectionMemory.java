@@ -3,6 +3,7 @@ package akkord.protocol.door.kafka.connection;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
+import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ final class ConnectionMemory {
     /** So many partitions of a produce request count as plain elements, which keeps ordinary requests below a step. */
     private static final int FEW_APPENDS = 16;
 
-    /** A request whose elements take less is counted, but never refused. */
+    /** A request whose elements take less is counted, but never waits and is never refused. */
     private static final long REFUSED_BYTES_MIN = 256 << 10;
 
     /** A node's request waits like a client's beyond this size; a follower's fetch is smaller. */
@@ -45,6 +46,10 @@ final class ConnectionMemory {
     /** Holds nothing for long: its place in the queue is the connection's turn to read more of a large request. */
     private final MemoryAccount turn;
 
+    /** A produce request that waits for the memory of its elements. Only its bytes are kept meanwhile. */
+    private record WaitingRequest(ByteBuf frame, MemoryAccount account, CompletableFuture<Long> granted) {}
+
+    private @Nullable WaitingRequest waiting;
     private @Nullable CompletableFuture<Long> nextTurn;
     private long receivingBytes;
     private long unreadBytes;
@@ -117,6 +122,36 @@ final class ConnectionMemory {
         return true;
     }
 
+    /** As {@link #admitsElements}, but takes over a frame that does not fit, and schedules a drain when it does. */
+    boolean admitOrKeep(ByteBuf frame, long bytes) {
+        if (bytes < REFUSED_BYTES_MIN || isOfNode) return true;
+        MemoryAccount account = budget.open(Pool.KAFKA_DECODED);
+        CompletableFuture<Long> granted = account.reserve(bytes);
+        waiting = new WaitingRequest(frame, account, granted);
+        receiving.add(frame.capacity());
+        if (takeAdmitted() != null) return true;
+
+        granted.thenRun(scheduleDrain);
+        return false;
+    }
+
+    /** Returns the frame that {@link #admitOrKeep} has kept, if its memory is reserved now. */
+    @Nullable
+    ByteBuf takeAdmitted() {
+        WaitingRequest request = waiting;
+        if (request == null || !request.granted.isDone()) return null;
+        waiting = null;
+        decodedBytes += request.granted.join();
+        decoded.set(decodedBytes);
+        request.account.close();
+        receiving.release(request.frame.capacity());
+        return request.frame;
+    }
+
+    boolean hasWaitingRequest() {
+        return waiting != null;
+    }
+
     /** Counts what the calls hold now. */
     void update(CallQueue calls) {
         long direct = calls.heldBytes() / STEP_BYTES * STEP_BYTES;
@@ -155,10 +190,15 @@ final class ConnectionMemory {
 
     /** The budget is used up: the connection finishes its own requests before it reads more. */
     boolean isPaused() {
-        return isPaused;
+        return isPaused || hasWaitingRequest();
     }
 
     void close() {
+        if (waiting != null) {
+            waiting.account.close();
+            waiting.frame.release();
+            waiting = null;
+        }
         turn.close();
         receiving.close();
         inFlight.close();

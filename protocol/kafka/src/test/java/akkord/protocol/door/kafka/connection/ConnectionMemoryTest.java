@@ -6,20 +6,24 @@ import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.MemoryLimits;
 import akkord.protocol.memory.core.Pool;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka connections that share a budget of 1 MiB. The test is their clock. */
 @Tag("slow")
@@ -94,8 +98,10 @@ class ConnectionMemoryTest {
         }
     }
 
-    @Test
-    void thePartitionsOfProduceRequestsCountAsAppends() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @SuppressWarnings("try") // the client closes early
+    void aProduceRequestWaitsForTheMemoryOfItsPartitionsAndKeepsItsPlace(boolean clientCloses) {
         int version = 9;
         RequestRow produce =
                 new RequestRow(ApiKeys.PRODUCE, 3, 13, RequestRow.Where.EVENT_LOOP, (call, request) -> calls.add(call));
@@ -105,21 +111,29 @@ class ConnectionMemoryTest {
                     .add(new ProduceRequestData.PartitionProduceData()
                             .setIndex(i)
                             .setRecords(MemoryRecords.EMPTY));
-        ProduceRequestData request = new ProduceRequestData().setAcks((short) -1);
+        ProduceRequestData request = new ProduceRequestData().setAcks((short) 0);
         request.topicData().add(topic);
         try (EmbeddedConnection first = connect(produce);
                 EmbeddedConnection second = connect(produce)) {
             first.receive(EmbeddedConnection.request(ApiKeys.PRODUCE, version, 0, request));
-            second.receive(EmbeddedConnection.request(ApiKeys.PRODUCE, version, 0, request));
+            second.receive(Unpooled.buffer()
+                    .writeBytes(EmbeddedConnection.request(ApiKeys.PRODUCE, version, 0, "large", request))
+                    .writeBytes(EmbeddedConnection.request(
+                            ApiKeys.PRODUCE, version, 1, "small", new ProduceRequestData())));
 
             assertThat(calls).hasSize(1);
-            assertThat(second.answer(ApiKeys.PRODUCE, version, new ProduceResponseData())
-                            .responses()
-                            .iterator()
-                            .next()
-                            .partitionResponses())
-                    .hasSize(200)
-                    .allMatch(partition -> partition.errorCode() == Errors.REQUEST_TIMED_OUT.code());
+            assertThat(second.isOpen()).isTrue();
+            assertThat(second.isReadFrom()).isFalse();
+
+            if (clientCloses) second.close();
+            calls.remove().answerNothing();
+            first.runTasks();
+            List<String> handled = new ArrayList<>();
+            for (second.runTasks(); !calls.isEmpty(); second.runTasks()) {
+                handled.add(calls.element().clientId());
+                calls.remove().answerNothing();
+            }
+            assertThat(handled).containsExactly("large", "small");
         }
     }
 
