@@ -16,7 +16,7 @@ public enum Pool {
     DOOR_CONNECTIONS(Area.HEAP, 10),
     /** The fixed cost of open calls and streams. */
     CALLS(Area.HEAP, 6),
-    /** The partitions of consumers over gRPC and HTTP. Never waits. */
+    /** The partitions of consumers and streams, except those of the Kafka port. Never waits. */
     ASSIGNMENTS(Area.HEAP, 6),
     /** Request data that HTTP/2 has received and the call has not read. */
     HTTP2_BUFFERS(Area.HEAP, 8),
@@ -34,6 +34,8 @@ public enum Pool {
     HTTP_RECORDS(Area.HEAP, 4),
     /** Records that the shared reader holds for subscribers. Never waits: slow subscribers fall back to the log. */
     SUBSCRIBERS(Area.HEAP, 3),
+    /** The offsets of subscribers that have fallen back to the log. Never waits: the slowest are ended. */
+    SUBSCRIBER_OFFSETS(Area.HEAP, 6),
     /** This node's copy of MQTT's sessions and retained messages. Never waits: the door refuses more at its own limits. */
     MQTT_STATE(Area.HEAP, 6),
     /** Temporary queues with their messages. Never waits. */

@@ -100,6 +100,12 @@ public final class Client implements CallerServices {
 
     private TopicTail tail(TopicDescription topic, Set<Integer> partitions, StreamPosition position) {
         return new TopicTail(
-                topics(), shared.followSettings(), shared.heldRecords().share(), topic.getName(), partitions, position);
+                topics(),
+                shared.followSettings(),
+                shared.heldRecords().share(),
+                shared.memory(),
+                topic.getName(),
+                partitions,
+                position);
     }
 }

@@ -15,6 +15,8 @@ import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.memory.AssignmentMemory;
+import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.services.common.RecordProtos;
 import io.grpc.Status;
 import java.util.ArrayDeque;
@@ -48,6 +50,10 @@ final class TopicTail {
     private final TopicCalls topics;
     private final FollowSettings settings;
     private final HeldRecords.Share share;
+    private final MemoryBudget budget;
+    /** Counts only while the stream runs. A stream whose client has left earlier never ends. */
+    private final AssignmentMemory memory;
+
     private final String name;
     private final Set<Integer> chosen;
     private final StreamPosition position;
@@ -69,12 +75,15 @@ final class TopicTail {
             TopicCalls topics,
             FollowSettings settings,
             HeldRecords.Share share,
+            MemoryBudget budget,
             String name,
             Set<Integer> chosen,
             StreamPosition position) {
         this.topics = topics;
         this.settings = settings;
         this.share = share;
+        this.budget = budget;
+        this.memory = new AssignmentMemory(budget);
         this.name = name;
         this.chosen = chosen;
         this.position = position;
@@ -82,15 +91,18 @@ final class TopicTail {
 
     /** The events from the topic's present end on. */
     CompletionStage<Source<TailEvent, NotUsed>> fromEnd(TopicDescription topic) {
-        return topics.exactBounds(partitions(topic)).thenApply(all -> {
-            all.forEach((partition, bounds) -> position.move(partition.partition(), bounds.end()));
-            return events(List.of());
-        });
+        List<TopicPartition> partitions = partitions(topic);
+        return AssignmentMemory.during(budget, partitions.size(), () -> topics.exactBounds(partitions))
+                .thenApply(all -> {
+                    all.forEach((partition, bounds) -> position.move(partition.partition(), bounds.end()));
+                    return events(List.of());
+                });
     }
 
     /** The events from the position on. Fails on a permanent error, but not for a missing leader, since browsers do not retry. */
     CompletionStage<Source<TailEvent, NotUsed>> fromPosition(TopicDescription topic) {
-        return skipDeleted(topic).thenApply(this::events);
+        return AssignmentMemory.during(budget, partitions(topic).size(), () -> skipDeleted(topic))
+                .thenApply(this::events);
     }
 
     private Source<TailEvent, NotUsed> events(List<TailEvent> gaps) {
@@ -107,7 +119,10 @@ final class TopicTail {
                 .map(Step::get)
                 .via(QueuedElements.<TailEvent>ofLists())
                 .watchTermination((ignored, ended) -> {
-                    ended.whenComplete((done, failure) -> share.close());
+                    ended.whenComplete((done, failure) -> {
+                        share.close();
+                        memory.close();
+                    });
                     return NotUsed.getInstance();
                 });
     }
@@ -124,6 +139,7 @@ final class TopicTail {
 
     private Source<Queue<Step>, NotUsed> resume(TopicDescription topic) {
         position.checkIsIn(topic);
+        memory.require(chosen.isEmpty() ? topic.getPartitionsCount() : chosen.size());
         CompletionStage<List<TailEvent>> gaps = isOutOfRange ? skipDeleted(topic) : completedFuture(List.of());
         isOutOfRange = false;
         return Source.completionStage(gaps)

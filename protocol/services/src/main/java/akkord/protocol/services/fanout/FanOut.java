@@ -292,6 +292,10 @@ public final class FanOut implements AutoCloseable {
         setTopics(Map.of());
     }
 
+    SharedReader reader() {
+        return reader;
+    }
+
     void run(Consumer<Dispatcher> change) {
         call(rules -> {
             change.accept(rules);

@@ -10,6 +10,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.RecordKind;
+import akkord.protocol.memory.AssignmentMemory;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
@@ -32,6 +33,7 @@ import akkord.protocol.services.fanout.core.HeldBytes;
 import akkord.protocol.services.fanout.core.Inbox;
 import akkord.protocol.services.fanout.core.Ordering;
 import akkord.protocol.services.fanout.core.SharedRecord;
+import akkord.protocol.services.fanout.core.SlowSubscribers;
 import akkord.protocol.services.fetch.RemoteFetch;
 import akkord.protocol.services.queue.StreamStart;
 import akkord.protocol.time.Stages;
@@ -69,8 +71,13 @@ public final class SharedReader {
 
     private final ReaderContext context;
     private final DoorSecurity security;
+    private final MemoryBudget memory;
     private final HeldBytes held;
     private final MemoryAccount account;
+    private final MemoryAccount offsetsAccount;
+
+    /** Guarded by its own monitor, which is taken under a dispatcher's. */
+    private final SlowSubscribers<Subscriber> slow;
 
     /** Each map is guarded by its own monitor. */
     private final Map<Followed, TopicFollower> followers = new HashMap<>();
@@ -81,12 +88,14 @@ public final class SharedReader {
     public SharedReader(
             ActorSystem<?> system, MetadataCache metadata, Client node, RemoteFetch fetch, DoorSecurity security) {
         FanOutSettings settings = FanOutSettings.from(system.settings().config().getConfig("akkord.shared-reader"));
-        MemoryBudget memory = NodeMemory.of(system);
+        memory = NodeMemory.of(system);
         this.context = new ReaderContext(system, metadata, node.topics(), fetch, settings);
         this.security = security;
         held = new HeldBytes(
                 Math.min(settings.heldBytesMax(), memory.limits().max(Pool.SUBSCRIBERS)), settings.inboxBytesMax());
         account = memory.open(Pool.SUBSCRIBERS);
+        offsetsAccount = memory.open(Pool.SUBSCRIBER_OFFSETS);
+        slow = new SlowSubscribers<>(memory.limits().max(Pool.SUBSCRIBER_OFFSETS));
         // Polls release records without the budget's lock, so the count follows them here.
         context.atEachCheck(this::countMemory);
     }
@@ -103,7 +112,8 @@ public final class SharedReader {
             Login login, String topic, FilterSyntax syntax, String filter, Runnable onReady) {
         Key key = new Key(topic, syntax);
         return completedFuture(key).thenCompose(same -> {
-            TopicAccess access = authorize(login, key, onReady);
+            TopicAccess access = new TopicAccess(
+                    context.system(), security, login, authorize(login, key), onReady, () -> release(key));
             FanOut fanOut = acquire(key);
             return fanOut.sync().thenApply(synced -> open(fanOut, filter, access, onReady));
         });
@@ -127,25 +137,29 @@ public final class SharedReader {
     public CompletionStage<Subscriber> stream(Login login, String topic, StreamStart start, Runnable onReady) {
         Key key = new Key(topic, FilterSyntax.AMQP);
         return completedFuture(key).thenCompose(same -> {
-            TopicAccess access = authorize(login, key, onReady);
-            return positionAt(topic, start).thenApply(position -> resume(key, position, access, onReady));
+            Predicate<SharedRecord> isVisible = authorize(login, key);
+            return positionAt(topic, start).thenApply(position -> resume(login, key, position, isVisible, onReady));
         });
     }
 
-    /** As {@link #stream}, from a position. Throws if the client lacks the right. */
+    /** As {@link #stream}, from a position. Throws if the client lacks the right, or the node the memory. */
     public Subscriber resume(Login login, String topic, Map<TopicIdPartition, EpochOffset> position, Runnable onReady) {
         Key key = new Key(topic, FilterSyntax.AMQP);
-        return resume(key, position, authorize(login, key, onReady), onReady);
+        return resume(login, key, position, authorize(login, key), onReady);
     }
 
-    /** Looks up a start in all partitions, and waits a while for those without a leader. Checks no rights. */
-    public CompletionStage<Map<TopicIdPartition, EpochOffset>> positionAt(String name, StreamStart start) {
+    /** Looks up a start in all partitions, and waits a while for those without a leader. Fails if no further reader fits. */
+    private CompletionStage<Map<TopicIdPartition, EpochOffset>> positionAt(String name, StreamStart start) {
         TopicImage topic = context.metadata().image().topics().get(name);
         if (topic == null)
             return failedFuture(
                     new RefusedException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic \"" + name + "\""));
+        return AssignmentMemory.during(memory, topic.partitions().size(), () -> lookUp(topic, start));
+    }
+
+    private CompletionStage<Map<TopicIdPartition, EpochOffset>> lookUp(TopicImage topic, StreamStart start) {
         List<TopicPartition> all = IntStream.range(0, topic.partitions().size())
-                .mapToObj(number -> new TopicPartition(name, number))
+                .mapToObj(number -> new TopicPartition(topic.name(), number))
                 .toList();
         return Stages.retry(
                         () -> offsetsAt(all, start),
@@ -180,21 +194,31 @@ public final class SharedReader {
                         }))));
     }
 
-    private TopicAccess authorize(Login login, Key key, Runnable onReady) {
+    /** Checks the right now, and returns its check for each record. */
+    private Predicate<SharedRecord> authorize(Login login, Key key) {
         login.verify();
         Rights rights = security.authorizer().rights(login.caller(), "Subscribe");
         Resource topic = Resource.topic(key.topic());
         rights.require(Operation.READ, topic);
-        Predicate<SharedRecord> isVisible = record -> {
+        return record -> {
             // Only a lost right is written to the audit log.
             if (!rights.allows(Operation.READ, topic)) rights.require(Operation.READ, topic);
             return true;
         };
-        return new TopicAccess(context.system(), security, login, isVisible, onReady, () -> release(key));
     }
 
     private Subscriber resume(
-            Key key, Map<TopicIdPartition, EpochOffset> position, TopicAccess access, Runnable onReady) {
+            Login login,
+            Key key,
+            Map<TopicIdPartition, EpochOffset> position,
+            Predicate<SharedRecord> isVisible,
+            Runnable onReady) {
+        AssignmentMemory offsets = new AssignmentMemory(memory);
+        offsets.require(position.size());
+        TopicAccess access = new TopicAccess(context.system(), security, login, isVisible, onReady, () -> {
+            offsets.close();
+            release(key);
+        });
         FanOut fanOut = acquire(key);
         return new Subscriber(
                 fanOut,
@@ -208,7 +232,7 @@ public final class SharedReader {
             rules.addFilter(opened, filter);
             return opened;
         });
-        return new Subscriber(fanOut, inbox, access);
+        return new Subscriber(fanOut, inbox, access).whenTooSlow(onReady);
     }
 
     /**
@@ -261,6 +285,15 @@ public final class SharedReader {
             followers.remove(new Followed(topic, kind));
         }
         follower.close();
+    }
+
+    void countOffsets(Subscriber subscriber, int count) {
+        synchronized (slow) {
+            if (subscriber.isTooSlow()) return;
+            for (Subscriber ended : slow.update(subscriber, count))
+                ended.endAsTooSlow(context.system().executionContext());
+            offsetsAccount.set(slow.bytes());
+        }
     }
 
     void countMemory() {

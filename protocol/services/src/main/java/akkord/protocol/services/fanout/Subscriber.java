@@ -1,13 +1,18 @@
 package akkord.protocol.services.fanout;
 
 import akkord.protocol.codec.LogRecord;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.fanout.core.Inbox;
 import akkord.protocol.services.fanout.core.Match;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,14 +21,51 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Subscriber implements AutoCloseable {
 
+    /** For a client whose subscription is ended by {@link #whenTooSlow}. */
+    public static final Refusal TOO_SLOW = new Refusal(
+            ErrorCode.POLICY_VIOLATION,
+            "the subscriber is behind in too many partitions for this node's memory:"
+                    + " read faster, use another node, or raise AKKORD_HEAP");
+
     private final FanOut fanOut;
     private final Inbox inbox;
     private final @Nullable TopicAccess access;
+    private @Nullable Runnable onTooSlow;
+    private volatile boolean isTooSlow;
 
     Subscriber(FanOut fanOut, Inbox inbox, @Nullable TopicAccess access) {
         this.fanOut = fanOut;
         this.inbox = inbox;
         this.access = access;
+    }
+
+    /**
+     * Counts the partitions in which the subscriber is behind. If the node runs out of memory for them, the subscriber loses its
+     * position, its polls and positions throw {@link #TOO_SLOW}, and {@code onTooSlow} runs once, on any thread.
+     */
+    public Subscriber whenTooSlow(Runnable onTooSlow) {
+        this.onTooSlow = onTooSlow;
+        fanOut.run(rules -> rules.watchOffsets(inbox, count -> fanOut.reader().countOffsets(this, count)));
+        return this;
+    }
+
+    boolean isTooSlow() {
+        return isTooSlow;
+    }
+
+    /** Frees the memory without the door, whose threads may be far behind. The caller may hold a dispatcher's lock. */
+    void endAsTooSlow(Executor executor) {
+        isTooSlow = true;
+        executor.execute(() -> {
+            fanOut.run(rules -> rules.close(inbox));
+            Objects.requireNonNull(onTooSlow).run();
+        });
+    }
+
+    /** Checks after the call, because a closed inbox appears to have read everything. */
+    private <T> T unlessTooSlow(T result) {
+        if (isTooSlow) throw new RefusedException(TOO_SLOW);
+        return result;
     }
 
     /** If the subscriber is behind, the filter also matches the older records that it has yet to read. */
@@ -39,9 +81,16 @@ public final class Subscriber implements AutoCloseable {
      * The next record, or null. For a new subscriber and after null, its {@code onReady} is called when there may be a record. That
      * call comes on any thread, and must only schedule the next poll.
      *
-     * @throws RuntimeException if the client has lost its right to the topic, or its login has expired; see {@link CallFailure#of}
+     * @throws RuntimeException if the client has lost its right to the topic, its login has expired, or it was too slow;
+     *     see {@link CallFailure#of}
      */
     public @Nullable Match poll() {
+        Match match = next();
+        if (isTooSlow) throw new RefusedException(TOO_SLOW);
+        return match;
+    }
+
+    private @Nullable Match next() {
         if (access != null && access.isThrottled()) return null;
         while (true) {
             if (inbox.isDrained()) return null;
@@ -67,12 +116,12 @@ public final class Subscriber implements AutoCloseable {
 
     /** For each partition, the offset below which all matching records have been polled. */
     public Map<TopicIdPartition, EpochOffset> position() {
-        return fanOut.call(rules -> rules.position(inbox));
+        return unlessTooSlow(fanOut.call(rules -> rules.position(inbox)));
     }
 
     /** Returns the part of the goal below which records have yet to be polled. */
     public Map<TopicIdPartition, EpochOffset> unreached(Map<TopicIdPartition, EpochOffset> goal) {
-        return fanOut.call(rules -> rules.unreached(inbox, goal));
+        return unlessTooSlow(fanOut.call(rules -> rules.unreached(inbox, goal)));
     }
 
     /** Whether the next record of this partition waits for a partition that stays unreadable. */

@@ -81,6 +81,7 @@ class TopicTailTest {
                 new TopicCalls(new Leaders()),
                 new FollowSettings(10, 1000, 1, Duration.ofMinutes(1), Duration.ofMinutes(1)),
                 new HeldRecords(1 << 20, 1 << 10, MemoryBudget.unlimited()).share(),
+                MemoryBudget.unlimited(),
                 "t",
                 Set.of(),
                 new StreamPosition("id"));

@@ -1,14 +1,18 @@
 package akkord.protocol.door.mqtt.connection;
 
+import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.cluster.Broker;
 import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.Reason;
+import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.session.Subscribing;
 import akkord.protocol.door.mqtt.state.Origin;
 import akkord.protocol.grpc.v1.MqttShardPage;
+import akkord.protocol.memory.AssignmentMemory;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.fanout.Subscriber;
 import akkord.protocol.services.fanout.core.Match;
@@ -27,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads one client's messages from the shared reader, the retained messages and the queues of shared subscriptions. */
 final class ClientSubscribing implements Subscribing {
 
+    /** An offset in a persistent session's checkpoints, which stay in the heap while its client is connected. */
+    private static final long STORED_OFFSET_BYTES = 48;
+
     private final Broker broker;
     private final ClientAccess access;
     private final ConnectionLoop loop;
@@ -36,6 +43,7 @@ final class ClientSubscribing implements Subscribing {
     private @Nullable Queues queues;
     private @Nullable SystemSubscriptions system;
     private @Nullable LogSubscriptions logs;
+    private @Nullable AssignmentMemory positionMemory;
     private boolean isLogTurn;
 
     /** By shared filter, the next in turn first. */
@@ -62,7 +70,16 @@ final class ClientSubscribing implements Subscribing {
 
     @Override
     public @Nullable Reason refusalToGrow(boolean isPersistent, long bytes) {
+        Refusal full = isPersistent && subscriber == null ? reservePosition() : null;
+        if (full != null) return new Reason(ReasonCode.QUOTA_EXCEEDED, full.message());
         return broker.sessionLimit().refusalToGrow(isPersistent, bytes);
+    }
+
+    private @Nullable Refusal reservePosition() {
+        int partitions = heads().size();
+        if (partitions <= AssignmentMemory.INCLUDED_PARTITIONS || isClosed) return null;
+        if (positionMemory == null) positionMemory = new AssignmentMemory(broker.memory(), STORED_OFFSET_BYTES);
+        return positionMemory.resize(partitions);
     }
 
     @Override
@@ -75,12 +92,18 @@ final class ClientSubscribing implements Subscribing {
         List<String> ofLogs = new ArrayList<>(0);
         for (String filter : filters) if (TopicFilters.isLog(filter)) ofLogs.add(filter);
         CompletionStage<Void> synced = broker.fanOut().sync();
-        synced.runAfterBothAsync(ofLogs.isEmpty() ? synced : logs().prepare(ofLogs), done, loop);
+        synced.runAfterBothAsync(
+                ofLogs.isEmpty() ? synced : logs().prepare(ofLogs),
+                () -> {
+                    if (!isClosed) done.run();
+                    if (logs != null) logs.closeUnused();
+                },
+                loop);
     }
 
     @Override
     public Probe probe(List<String> filters, Runnable onReady) {
-        Subscriber own = broker.fanOut().subscribe(() -> loop.execute(onReady));
+        Subscriber own = broker.fanOut().subscribe(() -> loop.execute(onReady)).whenTooSlow(loop::endAsTooSlow);
         probing = own;
         filters.forEach(own::add);
         return new Probe() {
@@ -178,11 +201,13 @@ final class ClientSubscribing implements Subscribing {
 
     @Override
     public void resume(Map<TopicIdPartition, EpochOffset> position, List<String> filters) {
+        Refusal full = reservePosition();
+        if (full != null) throw new RefusedException(full);
         Map<TopicIdPartition, EpochOffset> existing = new HashMap<>(position);
         existing.keySet()
                 .removeIf(partition ->
                         broker.metadata().image().topic(partition.topic()).isEmpty());
-        subscriber = broker.fanOut().resume(existing, filters, loop::wake);
+        subscriber = broker.fanOut().resume(existing, filters, loop::wake).whenTooSlow(loop::endAsTooSlow);
         for (String filter : filters) if (TopicFilters.isSystem(filter)) system().add(filter);
     }
 
@@ -191,7 +216,8 @@ final class ClientSubscribing implements Subscribing {
         if (TopicFilters.isShared(filter)) join(filter);
         else if (TopicFilters.isLog(filter)) logs().add(filter);
         else {
-            if (subscriber == null) subscriber = broker.fanOut().subscribe(loop::wake);
+            if (subscriber == null)
+                subscriber = broker.fanOut().subscribe(loop::wake).whenTooSlow(loop::endAsTooSlow);
             subscriber.add(filter);
             if (TopicFilters.isSystem(filter)) system().add(filter);
         }
@@ -285,6 +311,7 @@ final class ClientSubscribing implements Subscribing {
         if (queues != null) queues.close();
         if (system != null) system.close();
         if (logs != null) logs.close();
+        if (positionMemory != null) positionMemory.close();
     }
 
     private LogSubscriptions logs() {

@@ -16,4 +16,7 @@ interface ConnectionLoop extends Executor {
 
     /** Runs the task now. A bug in it ends the connection. Event loop only. */
     void run(Runnable task);
+
+    /** Disconnects a client whose subscriptions are behind in too many partitions. Any thread. */
+    void endAsTooSlow();
 }

@@ -22,6 +22,7 @@ import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.fanout.Subscriber;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.queue.StreamStart;
+import akkord.protocol.time.Stages;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -70,8 +71,10 @@ final class LogSubscriptions {
     private final Map<String, Reader> readers = new LinkedHashMap<>();
 
     // The results of the last call of prepare, by filter.
-    private final Map<String, Map<TopicIdPartition, EpochOffset>> starts = new HashMap<>();
+    private final Map<String, Subscriber> prepared = new HashMap<>();
     private final Map<String, Reason> refusals = new HashMap<>();
+
+    private boolean isClosed;
 
     LogSubscriptions(Broker broker, ClientAccess access, ConnectionLoop loop) {
         this.broker = broker;
@@ -79,9 +82,9 @@ final class LogSubscriptions {
         this.loop = loop;
     }
 
-    /** Checks the filters of a SUBSCRIBE, and looks up their starts. Never fails. */
+    /** Checks the filters of a SUBSCRIBE, and opens their readers. Never fails. */
     CompletionStage<Void> prepare(List<String> filters) {
-        starts.clear();
+        closeUnused();
         refusals.clear();
         return CompletableFuture.allOf(filters.stream()
                 .filter(filter -> !readers.containsKey(filter))
@@ -95,26 +98,28 @@ final class LogSubscriptions {
                 TopicFilters.LOG + filter.topic + filter.text.substring(filter.prefix.length()), filter.topic);
         if (refusal != null) return completedFuture(refusals.put(filter.text, refusal));
         return completedFuture(filter)
-                .thenCompose(this::findStart)
+                .thenCompose(this::open)
                 .whenCompleteAsync(
-                        (start, failure) -> {
-                            if (failure == null) starts.put(filter.text, start);
-                            else {
-                                CallFailure why = CallFailure.of(failure);
-                                refusals.put(
-                                        filter.text,
-                                        new Reason(
-                                                why.isRetriable()
-                                                        ? ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR
-                                                        : ReasonCode.TOPIC_FILTER_INVALID,
-                                                why.getMessage()));
-                            }
+                        (subscriber, failure) -> {
+                            if (failure != null) refusals.put(filter.text, reasonOf(failure));
+                            else if (isClosed || prepared.putIfAbsent(filter.text, subscriber) != null)
+                                subscriber.close();
                         },
                         loop)
-                .exceptionally(noted -> Map.of());
+                .handle((subscriber, noted) -> filter);
     }
 
-    private CompletionStage<Map<TopicIdPartition, EpochOffset>> findStart(LogFilter filter) {
+    private static Reason reasonOf(Throwable failure) {
+        CallFailure why = CallFailure.of(failure);
+        if (Stages.cause(failure) instanceof RefusedException refused
+                && refused.refusal().code() == ErrorCode.POLICY_VIOLATION)
+            return new Reason(ReasonCode.QUOTA_EXCEEDED, why.getMessage());
+        return new Reason(
+                why.isRetriable() ? ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR : ReasonCode.TOPIC_FILTER_INVALID,
+                why.getMessage());
+    }
+
+    private CompletionStage<Subscriber> open(LogFilter filter) {
         Feature.ONE_SPACE
                 .refusalAt(broker.metadata().image().featureLevel())
                 .or(() -> TopicName.refusal(filter.topic))
@@ -125,12 +130,13 @@ final class LogSubscriptions {
         if (InternalTopics.mayInclude(filter.topic) || filter.topic.startsWith(TopicName.MQTT_SHARE_PREFIX))
             throw new RefusedException(
                     ErrorCode.INVALID_TOPIC_EXCEPTION, "topic " + filter.topic + " is the cluster's own");
-        return broker.services().sharedReader().positionAt(filter.topic, StreamStart.of(filter.start));
+        return broker.services().sharedReader().stream(
+                broker.services().ownClient().login(), filter.topic, StreamStart.of(filter.start), loop::wake);
     }
 
     @Nullable
     Reason refusal(String filter) {
-        if (readers.containsKey(filter) || starts.containsKey(filter)) return null;
+        if (readers.containsKey(filter) || prepared.containsKey(filter)) return null;
         return refusals.getOrDefault(
                 filter,
                 new Reason(
@@ -139,7 +145,9 @@ final class LogSubscriptions {
     }
 
     void add(String filter) {
-        resume(filter, Objects.requireNonNull(starts.remove(filter)));
+        readers.put(
+                filter,
+                new Reader(LogFilter.of(filter), Objects.requireNonNull(prepared.remove(filter)), new HashSet<>()));
     }
 
     /** Reads with the node's login, because the connection applies the client's quota, and a lost right only pauses the subscription. */
@@ -210,7 +218,15 @@ final class LogSubscriptions {
         return TopicFilters.covers(filter.text, name) ? name : null;
     }
 
+    /** The session may refuse a filter after it was prepared. */
+    void closeUnused() {
+        prepared.values().forEach(Subscriber::close);
+        prepared.clear();
+    }
+
     void close() {
+        isClosed = true;
+        closeUnused();
         readers.values().forEach(reader -> reader.subscriber.close());
     }
 }

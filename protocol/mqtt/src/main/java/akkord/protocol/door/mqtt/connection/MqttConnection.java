@@ -3,6 +3,8 @@ package akkord.protocol.door.mqtt.connection;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.door.mqtt.cluster.Broker;
 import akkord.protocol.door.mqtt.cluster.SessionWatch;
 import akkord.protocol.door.mqtt.packet.ClientPacket;
@@ -33,6 +35,7 @@ import akkord.protocol.security.QuotaKind;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.access.LoginRequest;
 import akkord.protocol.services.access.StoredGroups;
+import akkord.protocol.services.fanout.Subscriber;
 import akkord.protocol.time.SteadyTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -267,8 +270,16 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter
         output.flushSoon();
     }
 
-    private void abort(RuntimeException bug) {
-        LOG.error("closing the connection of {} after an internal error", who(), bug);
+    /** @param cause a bug, or the lack of memory for the partitions of a subscriber */
+    private void abort(RuntimeException cause) {
+        if (session != null
+                && cause instanceof RefusedException refused
+                && refused.refusal().code() == ErrorCode.POLICY_VIOLATION) {
+            session.abort(
+                    new Reason(ReasonCode.QUOTA_EXCEEDED, refused.refusal().message()));
+            return;
+        }
+        LOG.error("closing the connection of {} after an internal error", who(), cause);
         isRefused = true;
         input.clear();
         if (session != null) session.abort();
@@ -464,6 +475,11 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter
                 opened::describe,
                 reason -> run(() -> end(new Reason(ReasonCode.ADMINISTRATIVE_ACTION, reason))));
         opened.start();
+    }
+
+    @Override
+    public void endAsTooSlow() {
+        execute(() -> abort(new RefusedException(Subscriber.TOO_SLOW)));
     }
 
     /** @param reason null if the client has closed the connection */

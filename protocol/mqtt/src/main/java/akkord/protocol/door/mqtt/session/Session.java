@@ -239,6 +239,12 @@ public final class Session {
         release();
     }
 
+    /** As {@link #abort()}, for a session whose position does not fit into memory. The client is told why. */
+    public void abort(Reason reason) {
+        farewell = reason;
+        release();
+    }
+
     /** Bounds how much of the log an idle session has to read again after its node has died. */
     public void checkpointIfMoved() {
         if (phase != Phase.CONNECTED || !outbox.isPersistent() || !subscriptions.hasMoved()) return;

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,7 @@ public final class Dispatcher {
         final EpochOffset floor;
         long head;
         LeaderEpochs epochs;
+        private @Nullable EpochOffset lastHead;
 
         /** The highest head before a move. Inboxes and the index may have records up to there. */
         long formerHead;
@@ -83,6 +85,13 @@ public final class Dispatcher {
             this.floor = floor;
             this.head = head;
             this.epochs = epochs;
+        }
+
+        /** Returns the same object until the head moves, so that many sessions' positions share it. */
+        EpochOffset sharedHead() {
+            if (lastHead == null || lastHead.offset() != head || lastHead.epoch() != epochs.current())
+                lastHead = at(head);
+            return lastHead;
         }
 
         EpochOffset at(long offset) {
@@ -133,6 +142,7 @@ public final class Dispatcher {
         this.ordering = ordering;
         this.held = held;
         merger = new Merger(
+                held,
                 ordering,
                 id -> {
                     Partition partition = partitions.get(id);
@@ -311,6 +321,13 @@ public final class Dispatcher {
                 if (partition != null) stopWaiting(inbox, partition);
             }
         inbox.offsets = null;
+        inbox.reportOffsets();
+    }
+
+    /** Reports roughly in how many partitions the inbox is behind. The listener must not call the dispatcher. */
+    public void watchOffsets(Inbox inbox, IntConsumer listener) {
+        inbox.onOffsets = listener;
+        inbox.reportOffsets();
     }
 
     /** In a partition in which the inbox is behind, the filter also matches the older records that it has yet to read. */
@@ -440,7 +457,7 @@ public final class Dispatcher {
 
     private Map<TopicIdPartition, EpochOffset> headsOfLanes() {
         Map<TopicIdPartition, EpochOffset> heads = new HashMap<>();
-        partitions.forEach((id, partition) -> heads.put(id, partition.at(partition.head)));
+        partitions.forEach((id, partition) -> heads.put(id, partition.sharedHead()));
         return heads;
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ public final class Inbox {
             return filters.get(0);
         }
     }
+
+    /** Offsets are reported in such steps, so subscribers of topics with fewer partitions never are. */
+    private static final int OFFSETS_STEP = 128;
 
     final Runnable onReady;
     Map<String, Registration> registrations = Map.of();
@@ -62,6 +66,12 @@ public final class Inbox {
 
     /** One of the {@link #matches} may have come before its predecessors. */
     boolean needsMerge;
+
+    /** Is told the number of {@link #offsets}. */
+    @Nullable
+    IntConsumer onOffsets;
+
+    private int reportedOffsets;
 
     Inbox(Runnable onReady) {
         this.onReady = onReady;
@@ -121,6 +131,7 @@ public final class Inbox {
     void setOffset(TopicIdPartition partition, long offset) {
         if (offsets == null) offsets = new HashMap<>(4);
         offsets.put(partition, offset);
+        reportOffsets();
     }
 
     void setUnchecked(TopicIdPartition partition, EpochOffset position) {
@@ -137,5 +148,13 @@ public final class Inbox {
         if (offsets == null) return;
         offsets.remove(partition);
         if (offsets.isEmpty()) offsets = null;
+        reportOffsets();
+    }
+
+    void reportOffsets() {
+        int count = offsets == null ? 0 : offsets.size() / OFFSETS_STEP * OFFSETS_STEP;
+        if (count == reportedOffsets || onOffsets == null) return;
+        reportedOffsets = count;
+        onOffsets.accept(count);
     }
 }

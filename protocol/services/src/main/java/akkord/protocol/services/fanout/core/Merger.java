@@ -41,6 +41,12 @@ final class Merger {
     /** The first match of a dropped backlog, with its {@link #committedAfter}. */
     record Dropped(long offset, long afterMillis) {}
 
+    /** With thousands of partitions, each match may have its own backlog, which is larger than the match. */
+    private static final long BACKLOG_BYTES = 136;
+
+    private static final int UNCOUNTED_BACKLOGS = 256;
+
+    private final HeldBytes held;
     private final Ordering ordering;
     private final Function<TopicIdPartition, @Nullable Long> heads;
     private final Function<TopicIdPartition, LeaderEpochs> epochs;
@@ -60,11 +66,13 @@ final class Merger {
      * @param isOffline whether a partition has had no leader for so long
      */
     Merger(
+            HeldBytes held,
             Ordering ordering,
             Function<TopicIdPartition, @Nullable Long> heads,
             Function<TopicIdPartition, LeaderEpochs> epochs,
             Predicate<TopicIdPartition> isPassed,
             Predicate<TopicIdPartition> isOffline) {
+        this.held = held;
         this.isOffline = isOffline;
         this.isPassed = isPassed;
         this.ordering = ordering;
@@ -88,6 +96,7 @@ final class Merger {
         Backlog backlog = Objects.requireNonNull(backlogs.remove(due));
         Match match = backlog.remove();
         if (!backlog.matches.isEmpty()) backlogs.put(due, backlog);
+        else count(backlogs.size() + 1, backlogs.size());
         if (backlogs.isEmpty()) forget(inbox);
         return match;
     }
@@ -158,12 +167,19 @@ final class Merger {
         Map<TopicIdPartition, Backlog> backlogs = inbox.backlogs == null ? new LinkedHashMap<>(4) : inbox.backlogs;
         inbox.backlogs = backlogs;
         merging.add(inbox);
+        int before = backlogs.size();
         for (Match match = inbox.takeMatch(); match != null; match = inbox.takeMatch()) {
             Backlog backlog = backlogs.computeIfAbsent(match.record().partition(), first -> new Backlog());
             backlog.matches.add(match);
             backlog.bytes += match.record().weight();
         }
+        count(before, backlogs.size());
         return backlogs;
+    }
+
+    private void count(int backlogsBefore, int backlogsNow) {
+        int added = Math.max(UNCOUNTED_BACKLOGS, backlogsNow) - Math.max(UNCOUNTED_BACKLOGS, backlogsBefore);
+        if (added != 0) held.add(BACKLOG_BYTES * added);
     }
 
     private @Nullable TopicIdPartition duePartition(Inbox inbox) {
@@ -297,6 +313,7 @@ final class Merger {
     }
 
     private void forget(Inbox inbox) {
+        count(backlogs(inbox).size(), 0);
         inbox.backlogs = null;
         merging.remove(inbox);
     }

@@ -2,8 +2,6 @@ package akkord.protocol.door.http.consumer;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akkord.protocol.domain.Refusal;
-import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpContext;
 import akkord.protocol.door.http.HttpError;
@@ -132,8 +130,7 @@ final class ConsumerInstance {
                 allowed = allowed.thenCompose(before -> HttpError.ifFound(() -> topics.describe(name)));
             return allowed.thenCompose(all -> commitAutomatically(topics))
                     .thenRun(() -> {
-                        Refusal full = memory.resize(partitions.size());
-                        if (full != null) throw new RefusedException(full);
+                        memory.require(partitions.size());
                         positions.assign(partitions);
                     })
                     .thenCompose(assigned -> checkTopics(topics))
