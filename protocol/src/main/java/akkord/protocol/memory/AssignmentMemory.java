@@ -17,8 +17,8 @@ public final class AssignmentMemory implements AutoCloseable {
     /** Part of a consumer's fixed cost, so they are never refused. */
     public static final int INCLUDED_PARTITIONS = 32;
 
-    /** Larger assignments leave the last eighth of the pool to smaller ones. */
-    private static final int SMALL_PARTITIONS_MAX = 256;
+    /** An assignment of this size leaves the last eighth of the pool to smaller ones, which leave less in proportion. */
+    private static final long LARGE_BYTES = 160 << 10;
 
     private final MemoryBudget memory;
     private final MemoryAccount account;
@@ -56,7 +56,8 @@ public final class AssignmentMemory implements AutoCloseable {
     public @Nullable Refusal resize(int partitions) {
         long bytes = partitionBytes * Math.max(0, partitions - INCLUDED_PARTITIONS);
         if (bytes == heldBytes) return null;
-        long bytesMax = memory.limits().max(Pool.ASSIGNMENTS) / 8 * (partitions <= SMALL_PARTITIONS_MAX ? 8 : 7);
+        long poolBytes = memory.limits().max(Pool.ASSIGNMENTS);
+        long bytesMax = poolBytes - poolBytes / 8 * Math.min(bytes, LARGE_BYTES) / LARGE_BYTES;
         // tryReserve would also fail during a short burst of requests in another pool.
         account.set(bytes);
         if (bytes <= heldBytes || memory.held(Pool.ASSIGNMENTS) <= bytesMax) {

@@ -30,4 +30,12 @@ class AssignmentMemoryTest {
         }
         assertThat(memory.held(Pool.ASSIGNMENTS)).isZero();
     }
+
+    @Test
+    void streamsThatFillThePoolLeaveRoomForSessionsWithMorePartitionsButFewerBytes() {
+        while (new AssignmentMemory(memory).resize(250) == null) {}
+
+        for (int i = 0; i < 40; i++)
+            assertThat(new AssignmentMemory(memory, 48).resize(300)).isNull();
+    }
 }

@@ -95,7 +95,7 @@ public final class SharedReader {
                 Math.min(settings.heldBytesMax(), memory.limits().max(Pool.SUBSCRIBERS)), settings.inboxBytesMax());
         account = memory.open(Pool.SUBSCRIBERS);
         offsetsAccount = memory.open(Pool.SUBSCRIBER_OFFSETS);
-        slow = new SlowSubscribers<>(memory.limits().max(Pool.SUBSCRIBER_OFFSETS));
+        slow = new SlowSubscribers<>(memory.limits().max(Pool.SUBSCRIBER_OFFSETS), Subscriber::takeHasRead);
         // Polls release records without the budget's lock, so the count follows them here.
         context.atEachCheck(this::countMemory);
     }

@@ -32,6 +32,7 @@ public final class Subscriber implements AutoCloseable {
     private final @Nullable TopicAccess access;
     private @Nullable Runnable onTooSlow;
     private volatile boolean isTooSlow;
+    private volatile boolean hasRead;
 
     Subscriber(FanOut fanOut, Inbox inbox, @Nullable TopicAccess access) {
         this.fanOut = fanOut;
@@ -47,6 +48,13 @@ public final class Subscriber implements AutoCloseable {
         this.onTooSlow = onTooSlow;
         fanOut.run(rules -> rules.watchOffsets(inbox, count -> fanOut.reader().countOffsets(this, count)));
         return this;
+    }
+
+    /** Whether a poll has returned a record since the last call. */
+    boolean takeHasRead() {
+        boolean result = hasRead;
+        hasRead = false;
+        return result;
     }
 
     boolean isTooSlow() {
@@ -86,6 +94,7 @@ public final class Subscriber implements AutoCloseable {
      */
     public @Nullable Match poll() {
         Match match = next();
+        if (match != null && !hasRead) hasRead = true;
         if (isTooSlow) throw new RefusedException(TOO_SLOW);
         return match;
     }

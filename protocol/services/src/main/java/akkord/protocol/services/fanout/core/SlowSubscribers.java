@@ -4,34 +4,44 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Limits the offsets that a node keeps for its subscribers: one for each partition in which a subscriber is behind. Above the limit,
- * it chooses the subscribers that have gone longest without catching up. Not thread-safe.
+ * it chooses the subscribers that have gone longest without catching up, first those that do not read. Not thread-safe.
  */
 public final class SlowSubscribers<T> {
 
     private static final long OFFSET_BYTES = 64;
 
     private final long bytesMax;
+    private final Predicate<T> hasRead;
 
     /** A subscriber moves to the end when its number of offsets falls. */
     private final Map<T, Integer> offsets = new LinkedHashMap<>();
 
     private long bytes;
 
-    public SlowSubscribers(long bytesMax) {
+    /** @param hasRead whether the subscriber has taken a record since it was last asked */
+    public SlowSubscribers(long bytesMax, Predicate<T> hasRead) {
+        this.hasRead = hasRead;
         this.bytesMax = bytesMax;
     }
 
     /** Counts this many offsets for the subscriber. Returns the subscribers to end, which are no longer counted. */
     public List<T> update(T subscriber, int count) {
+        if (!offsets.containsKey(subscriber)) {
+            boolean unusedReadBeforeFallingBehind = hasRead.test(subscriber);
+        }
         set(subscriber, count);
         List<T> ended = new ArrayList<>(0);
+        int secondChances = offsets.size();
         while (bytes > bytesMax) {
             T slowest = offsets.keySet().iterator().next();
+            int held = offsets.getOrDefault(slowest, 0);
             set(slowest, 0);
-            ended.add(slowest);
+            if (hasRead.test(slowest) && secondChances-- > 0) set(slowest, held);
+            else ended.add(slowest);
         }
         return ended;
     }
