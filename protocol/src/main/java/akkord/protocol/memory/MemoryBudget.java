@@ -73,6 +73,13 @@ public final class MemoryBudget implements Extension {
         return ledger.hasWaiters(pool) || !hasRoom(pool);
     }
 
+    /** Whether the pool's area holds an eighth more than its capacity. */
+    public boolean isOverdrawn(Pool pool) {
+        synchronized (ledger) {
+            return ledger.held(pool.area()) > limits.capacity(pool.area()) / 8 * 9;
+        }
+    }
+
     /** Whether half of the pool is {@link #available}, so that it can take bytes that were not reserved. */
     public boolean hasPlenty(Pool pool) {
         return available(pool) >= limits.max(pool) / 2;

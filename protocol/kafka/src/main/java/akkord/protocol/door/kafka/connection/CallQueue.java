@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,6 +83,10 @@ final class CallQueue {
 
     boolean isEmpty() {
         return underWay.isEmpty();
+    }
+
+    boolean hasUnfinishedProduce() {
+        return underWay.stream().anyMatch(call -> call.key() == ApiKeys.PRODUCE && call.outcome() == null);
     }
 
     void hurryAll() {

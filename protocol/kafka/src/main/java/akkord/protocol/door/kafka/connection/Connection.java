@@ -2,7 +2,6 @@ package akkord.protocol.door.kafka.connection;
 
 import akkord.protocol.door.kafka.connection.Call.Outcome;
 import akkord.protocol.door.kafka.login.Login;
-import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.net.Mute;
 import akkord.protocol.roster.RosterEntry;
 import io.netty.buffer.ByteBuf;
@@ -19,7 +18,6 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
@@ -121,7 +119,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     @Override
     public boolean takeRoom(int bytes) {
-        return held.growRequest(bytes);
+        // After the close, all bytes that will ever come are in memory already.
+        return inputEnded || held.growRequest(bytes);
+    }
+
+    @Override
+    public boolean takeRoomForMedium(int size) {
+        return inputEnded || held.beginMediumRequest(size);
     }
 
     @Override
@@ -159,10 +163,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             hangUp("its " + kind.key().name + " request is malformed: " + malformed.getMessage());
             return;
         }
-        // A produce request waits for memory, because a client with acks=0 or without retries would lose its records.
-        boolean waits = kind.key() == ApiKeys.PRODUCE;
-        long bytes = ConnectionMemory.elementBytes(kind.key(), decoded.elements());
-        if (waits && !hasMemory && !held.admitOrKeep(frame, bytes)) return;
+        // A refusal would lose the records of a client with acks=0 or without retries.
+        if (!hasMemory && !held.admitOrKeep(frame, kind.key(), decoded.elements())) return;
 
         Call call = new Call(this, kind, frame, decoded);
         listed.onRequest(login, call.clientId(), decoded.body());
@@ -171,8 +173,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         calls.add(call);
         held.countIfMany(calls);
         services.counters().requests().increment();
-        if (!waits && !held.admitsElements(bytes)) call.fail(new TimeoutException(MemoryAccount.EXHAUSTED));
-        else if (throttled == null) dispatch(kind, call, decoded);
+        if (throttled == null) dispatch(kind, call, decoded);
         else throttled.whenDue(decoded.body(), mute, () -> dispatch(kind, call, decoded));
     }
 
@@ -267,7 +268,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     }
 
     private void readOnOrOff() {
-        if (frames.awaitsRoom() && !room.isWaiting()) frames.roomAgain();
+        if (frames.awaitsRoom() && (inputEnded || !room.isWaiting())) frames.roomAgain();
         ByteBuf admitted = mayDecode() ? held.takeAdmitted() : null;
         if (admitted != null) request(admitted, true);
         if (isReady()) frames.deliver();
@@ -380,8 +381,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             return;
         }
         liveness.end();
-        calls.abandonUnderWay();
         frames.close();
+        // Appends go on without their client, so their memory stays counted.
+        if (calls.hasUnfinishedProduce()) {
+            calls.hurryAll();
+            return;
+        }
+        calls.abandonUnderWay();
         calls.countUnsent();
         held.close();
     }

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionMemory {
 
-    private static final long STEP_BYTES = 64 << 10;
+    /** Small, because each of many thousand connections may hold almost a step uncounted. */
+    private static final long STEP_BYTES = 8 << 10;
 
-    /** Smaller, because the heap has less room to spare than direct memory. Five ordinary requests stay below it. */
+    /** Five ordinary requests stay below it. */
     private static final long HEAP_STEP_BYTES = 16 << 10;
 
     /** The objects of a call and of its work in a partition, as measured. */
@@ -31,8 +32,8 @@ final class ConnectionMemory {
     /** So many partitions of a produce request count as plain elements, which keeps ordinary requests below a step. */
     private static final int FEW_APPENDS = 16;
 
-    /** A request whose elements take less is counted, but never waits and is never refused. */
-    private static final long REFUSED_BYTES_MIN = 256 << 10;
+    /** A request whose elements take less is counted, but never waits. A produce request waits from one step on. */
+    private static final long WAITING_BYTES_MIN = 256 << 10;
 
     /** A node's request waits like a client's beyond this size; a follower's fetch is smaller. */
     private static final long NODE_REQUEST_BYTES_MAX = 1 << 20;
@@ -46,7 +47,7 @@ final class ConnectionMemory {
     /** Holds nothing for long: its place in the queue is the connection's turn to read more of a large request. */
     private final MemoryAccount turn;
 
-    /** A produce request that waits for the memory of its elements. Only its bytes are kept meanwhile. */
+    /** A request that waits for the memory of its elements. Only its bytes are kept meanwhile. */
     private record WaitingRequest(ByteBuf frame, MemoryAccount account, CompletableFuture<Long> granted) {}
 
     private @Nullable WaitingRequest waiting;
@@ -59,6 +60,7 @@ final class ConnectionMemory {
     private boolean awaitsClient;
     private boolean isPaused;
     private boolean isOfNode;
+    private boolean mediumRequestWaits;
 
     /** @param scheduleDrain and {@code onEvicted} may be run by any thread */
     ConnectionMemory(MemoryBudget budget, PartialRequests.Share partial, Runnable scheduleDrain, Runnable onEvicted) {
@@ -79,6 +81,18 @@ final class ConnectionMemory {
     boolean growRequest(int bytes) {
         boolean isExempt = isOfNode && receivingBytes + bytes <= NODE_REQUEST_BYTES_MAX;
         if (!isExempt && !(hasTurn(bytes) && partial.take(bytes))) return false;
+        receivingBytes += bytes;
+        receiving.add(bytes);
+        return true;
+    }
+
+    /** As {@link #growRequest}, but waits only if the budget is overdrawn, so that clients with large requests do not delay it. */
+    boolean beginMediumRequest(int bytes) {
+        // After a wait it takes its room in any case, because giving that back wakes the next in the queue.
+        if (mediumRequestWaits || budget.isOverdrawn(Pool.KAFKA_RECEIVING)) {
+            mediumRequestWaits = !growRequest(bytes);
+            return !mediumRequestWaits;
+        }
         receivingBytes += bytes;
         receiving.add(bytes);
         return true;
@@ -114,21 +128,13 @@ final class ConnectionMemory {
         return appends * APPEND_BYTES + (elements - appends) * ELEMENT_BYTES;
     }
 
-    /** False if a request with such {@link #elementBytes} must be refused. */
-    boolean admitsElements(long bytes) {
-        if (bytes < REFUSED_BYTES_MIN || isOfNode) return true;
-        if (!decoded.tryReserve(bytes)) return false;
-        decodedBytes += bytes;
-        return true;
-    }
-
-    /** As {@link #admitsElements}, but takes over a frame that does not fit, and schedules a drain when it does. */
-    boolean admitOrKeep(ByteBuf frame, long bytes) {
-        if (bytes < REFUSED_BYTES_MIN || isOfNode) return true;
+    /** Reserves the {@link #elementBytes}. If they do not fit, takes over the frame, and schedules a drain when they do. */
+    boolean admitOrKeep(ByteBuf frame, ApiKeys key, int elements) {
+        long bytes = elementBytes(key, elements);
+        if (bytes < (key == ApiKeys.PRODUCE ? HEAP_STEP_BYTES : WAITING_BYTES_MIN) || isOfNode) return true;
         MemoryAccount account = budget.open(Pool.KAFKA_DECODED);
         CompletableFuture<Long> granted = account.reserve(bytes);
         waiting = new WaitingRequest(frame, account, granted);
-        receiving.add(frame.capacity());
         if (takeAdmitted() != null) return true;
 
         granted.thenRun(scheduleDrain);
@@ -144,7 +150,6 @@ final class ConnectionMemory {
         decodedBytes += request.granted.join();
         decoded.set(decodedBytes);
         request.account.close();
-        receiving.release(request.frame.capacity());
         return request.frame;
     }
 
@@ -152,9 +157,9 @@ final class ConnectionMemory {
         return waiting != null;
     }
 
-    /** Counts what the calls hold now. */
+    /** Counts what the calls and the waiting request hold now. */
     void update(CallQueue calls) {
-        long direct = calls.heldBytes() / STEP_BYTES * STEP_BYTES;
+        long direct = calls.heldBytes() / STEP_BYTES * STEP_BYTES + (waiting == null ? 0 : waiting.frame.capacity());
         long heap = (calls.size() * CALL_BYTES + calls.heldElementBytes()) / HEAP_STEP_BYTES * HEAP_STEP_BYTES;
         if ((direct | heap | inFlightBytes | decodedBytes) == 0) return;
         if (direct != inFlightBytes) inFlight.set(direct);

@@ -24,8 +24,8 @@ public final class FrameReader {
     /** After a large frame, the next one's buffer starts at the same size, up to this limit, to avoid copying. */
     private static final int TRUSTED_BYTES_MAX = DOUBLES_FROM_BYTES;
 
-    /** Frames up to this size never wait for room: those of ordinary clients in quiet times. */
-    private static final int NO_ROOM_NEEDED_BYTES = 64 * 1024;
+    /** Frames up to this size, those of ordinary clients, ask for room only once. Up to {@link #FIRST_BYTES} they need none. */
+    private static final int MEDIUM_BYTES_MAX = 64 * 1024;
 
     private final FrameAllocator allocator;
     private final ByteBufAllocator memory;
@@ -68,7 +68,12 @@ public final class FrameReader {
             return true;
         }
 
-        /** Releases all memory reserved by {@link #takeRoom}. */
+        /** As {@link #takeRoom}, for all of a frame of medium size. */
+        default boolean takeRoomForMedium(int size) {
+            return true;
+        }
+
+        /** Releases all room that was taken. */
         default void giveRoomBack() {}
     }
 
@@ -160,18 +165,16 @@ public final class FrameReader {
         int trusted = Math.min(lastLargeBytes, TRUSTED_BYTES_MAX);
         int came = in.readableBytes() - LENGTH_BYTES;
         int first = Math.min(size, Math.max(Math.max(FIRST_BYTES, trusted), came * GROWTH));
-        if (!takeRoom(size, first)) return;
+        awaitsRoom = size > MEDIUM_BYTES_MAX
+                ? !frames.takeRoom(first)
+                : size > FIRST_BYTES && !frames.takeRoomForMedium(size);
+        if (awaitsRoom) return;
         ByteBuf frame = memory.directBuffer(first, size);
         frame.writeBytes(in.skipBytes(LENGTH_BYTES));
         growing = frame;
         growingSize = size;
         allocator.readInto(frame);
         grow(frame);
-    }
-
-    private boolean takeRoom(int frameSize, int bytes) {
-        awaitsRoom = frameSize > NO_ROOM_NEEDED_BYTES && !frames.takeRoom(bytes);
-        return !awaitsRoom;
     }
 
     /** Copies bytes that bypassed the allocator because a handler (TLS) comes first in the pipeline. */
@@ -191,7 +194,8 @@ public final class FrameReader {
         } else if (!frame.isWritable()) {
             long growth = frame.capacity() < DOUBLES_FROM_BYTES ? GROWTH : 2;
             int capacity = (int) Math.min(growingSize, frame.capacity() * growth);
-            if (takeRoom(growingSize, capacity - frame.capacity())) frame.capacity(capacity);
+            awaitsRoom = growingSize > MEDIUM_BYTES_MAX && !frames.takeRoom(capacity - frame.capacity());
+            if (!awaitsRoom) frame.capacity(capacity);
         }
     }
 

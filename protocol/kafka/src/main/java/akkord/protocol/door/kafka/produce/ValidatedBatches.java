@@ -67,7 +67,7 @@ final class ValidatedBatches {
     }
 
     private void await(Call call, SentBatch batch, CompletableFuture<Optional<NotAppended>> refusal) {
-        // The connection counts these bytes only while it is open, and a batch with acks=0 may outlast it.
+        // A connection that is evicted or fails no longer counts these bytes, and the batch may outlast it.
         MemoryAccount account = context.memory().open(Pool.KAFKA_IN_FLIGHT);
         account.add(batch.bytes().remaining());
         Runnable releaseBytes = batch.answer().holdBytes();

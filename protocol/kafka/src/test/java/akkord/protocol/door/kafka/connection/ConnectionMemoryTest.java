@@ -11,13 +11,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -84,17 +84,18 @@ class ConnectionMemoryTest {
     }
 
     @Test
-    void aRequestWithManyElementsGetsARetriableErrorWhileOthersFillTheHeap() {
+    void aRequestWithManyElementsWaitsWhileOthersFillTheHeap() {
         try (EmbeddedConnection first = connect();
                 EmbeddedConnection second = connect()) {
             first.receive(request(3000, 1));
             second.receive(request(3000, 1));
 
             assertThat(calls).hasSize(1);
-            assertThat(second.answer(ApiKeys.METADATA, VERSION, new MetadataResponseData())
-                            .topics())
-                    .isNotEmpty()
-                    .allMatch(topic -> topic.errorCode() == Errors.REQUEST_TIMED_OUT.code());
+
+            calls.remove().answerNothing();
+            first.runTasks();
+            second.runTasks();
+            assertThat(calls).hasSize(1);
         }
     }
 
@@ -125,7 +126,14 @@ class ConnectionMemoryTest {
             assertThat(second.isOpen()).isTrue();
             assertThat(second.isReadFrom()).isFalse();
 
-            if (clientCloses) second.close();
+            if (clientCloses) {
+                first.close();
+                second.close();
+                second.runTasks();
+                assertThat(calls)
+                        .as("the first request's appends still hold their memory")
+                        .hasSize(1);
+            }
             calls.remove().answerNothing();
             first.runTasks();
             List<String> handled = new ArrayList<>();
@@ -134,6 +142,32 @@ class ConnectionMemoryTest {
                 calls.remove().answerNothing();
             }
             assertThat(handled).containsExactly("large", "small");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @SuppressWarnings("try") // the client closes early
+    void aMediumRequestIsNotReadWhileWaitingRequestsFillTheBudget(boolean clientCloses) {
+        List<EmbeddedConnection> others =
+                Stream.generate(this::connect).limit(30).toList();
+        try (EmbeddedConnection client = connect()) {
+            others.forEach(other -> other.receive(request(3000, 15)));
+            ByteBuf request = request(2, 20_000);
+            client.receive(request.readBytes(1000));
+            assertThat(client.isReadFrom()).isFalse();
+
+            client.receive(request);
+            if (clientCloses) client.close();
+            int handled = 0;
+            for (; !calls.isEmpty(); handled++) {
+                calls.remove().answerNothing();
+                others.forEach(EmbeddedConnection::runTasks);
+                client.runTasks();
+            }
+            assertThat(handled).isEqualTo(others.size() + 1);
+        } finally {
+            others.forEach(EmbeddedConnection::close);
         }
     }
 
