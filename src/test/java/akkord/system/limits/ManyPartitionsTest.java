@@ -12,6 +12,8 @@ import akkord.system.mqtt.Bytes;
 import akkord.system.mqtt.MqttSocket;
 import akkord.system.stomp.StompClient;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -33,8 +35,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock("many partitions")
 class ManyPartitionsTest {
 
-    /** Fifteen streams leave too little of their pool for a persistent session. */
+    /** Fifteen streams leave too little of their pool for another, but enough for {@link #SESSIONS_MAX} persistent sessions. */
     private static final int PARTITIONS = 604;
+
+    private static final int SESSIONS_MAX = 24;
 
     private static final int QUOTA_EXCEEDED = 0x97;
     private static final int MQTT_PORT = Ports.free();
@@ -74,6 +78,7 @@ class ManyPartitionsTest {
                 .subscribe("away", 1)
                 .disconnect();
         awaitEmptyPools();
+        List<MqttSocket> sessions = new ArrayList<>();
         try (StompClient streams = StompClient.open(STOMP_PORT).connect();
                 StompClient further = StompClient.open(STOMP_PORT).connect();
                 MqttSocket device =
@@ -86,10 +91,19 @@ class ManyPartitionsTest {
                             .header("message"))
                     .contains("no memory");
             assertThat(http.get("/topics/mqtt/socket?from=end").text()).contains("no memory");
-            assertThat(device.trySubscribe("$log/mqtt", 1, Bytes.of()).code()).isEqualTo(QUOTA_EXCEEDED);
+            for (int id = 0; id < SESSIONS_MAX; id++) {
+                MqttSocket session = MqttSocket.open(MQTT_PORT)
+                        .connect(client("session-" + id).persistent());
+                sessions.add(session);
+                assertThat(session.trySubscribe("$log/mqtt", 1, Bytes.of()).code())
+                        .isEqualTo(QUOTA_EXCEEDED);
+                assertThat(session.trySubscribe("lamp", 1, Bytes.of()).code()).isEqualTo(1);
+            }
             assertThat(device.trySubscribe("lamp", 1, Bytes.of()).code()).isEqualTo(QUOTA_EXCEEDED);
             assertThat(returning.tryConnect(client("away").persistent()).code()).isEqualTo(QUOTA_EXCEEDED);
             device.publish("away", "kept");
+        } finally {
+            sessions.forEach(MqttSocket::close);
         }
         awaitEmptyPools();
 
