@@ -200,7 +200,7 @@ class ConnectionMemoryTest {
     private static ByteBuf request(int topics, int nameBytes) {
         MetadataRequestData request = new MetadataRequestData();
         for (int i = 0; i < topics; i++)
-            request.topics().add(new MetadataRequestTopic().setName("t".repeat(nameBytes)));
+            request.topics().add(new MetadataRequestTopic().setName(("%0" + nameBytes + "d").formatted(i)));
         return EmbeddedConnection.request(ApiKeys.METADATA, VERSION, 0, request);
     }
 }
