@@ -5,6 +5,7 @@ import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a message of at most so many elements. Without it a request of 100 MB becomes gigabytes of objects: an
@@ -16,10 +17,16 @@ final class BoundedReader extends ByteBufferAccessor {
     private int elements;
     private int lastInt;
     private boolean compact;
+    private @Nullable Runnable checkOfLargeRequest;
 
     BoundedReader(ByteBuffer bytes, int elementsMax) {
         super(bytes);
         this.elementsMax = elementsMax;
+    }
+
+    /** Runs the check once, before more than {@link RepeatedKeys#REPEATS_MAX} elements are read. Ordinary requests have fewer. */
+    void checkIfLarge(Runnable check) {
+        checkOfLargeRequest = check;
     }
 
     /** Elements of arrays, and tagged fields, so far. */
@@ -60,5 +67,9 @@ final class BoundedReader extends ByteBufferAccessor {
         if (more > elementsMax - elements)
             throw new InvalidRequestException("it lists more than " + elementsMax + " things");
         elements += more;
+        if (elements > RepeatedKeys.REPEATS_MAX && checkOfLargeRequest != null) {
+            checkOfLargeRequest.run();
+            checkOfLargeRequest = null;
+        }
     }
 }

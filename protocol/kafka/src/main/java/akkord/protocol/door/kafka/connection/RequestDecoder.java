@@ -36,6 +36,8 @@ final class RequestDecoder {
         RequestHeaderData header = new RequestHeaderData(in, kind.key().requestHeaderVersion(version));
         int bodyAt = bytes.position();
         ApiMessage body = kind.key().messageType.newRequest();
+        in.checkIfLarge(
+                () -> RepeatedKeys.check(kind.key(), version, bytes.duplicate().position(bodyAt), elementsMax));
         body.read(in, version);
         return new Decoded(header, body, bodyAt, in.elements());
     }
@@ -49,6 +51,7 @@ final class RequestDecoder {
     static AbstractRequest parseAgain(ByteBuf frame, int bodyAt, RequestRow kind) {
         ByteBuffer bytes = frame.nioBuffer();
         bytes.position(bodyAt);
+        RepeatedKeys.checkForErrorResponse(kind.key(), apiVersion(frame), bytes);
         return AbstractRequest.parseRequest(kind.key(), apiVersion(frame), new ByteBufferAccessor(bytes)).request;
     }
 

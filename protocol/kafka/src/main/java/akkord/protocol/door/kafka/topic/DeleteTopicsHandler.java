@@ -67,7 +67,8 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequestDat
             for (int i = 0; i < outcomes.results().size(); i++)
                 fill(results.get(places.get(i)), outcomes.results().get(i), call.version());
             DeleteTopicsResponseData response = new DeleteTopicsResponseData();
-            results.forEach(response.responses()::add);
+            NamelessTopics.addAll(
+                    response.responses(), results, DeletableTopicResult::name, DeletableTopicResult::setName);
             call.answer(response);
         });
     }

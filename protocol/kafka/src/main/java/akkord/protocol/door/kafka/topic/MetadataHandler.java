@@ -135,7 +135,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
                         .ifPresentOrElse(
                                 at -> response.brokers().add(broker(node, at)),
                                 () -> withoutLeader(node.id(), noListener, topics));
-        topics.forEach(topic -> response.topics().add(topic));
+        NamelessTopics.addAll(response.topics(), topics, MetadataResponseTopic::name, MetadataResponseTopic::setName);
         call.answer(response);
     }
 
