@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepeatedKeys {
 
-    /** Kafka's readers allocate room for so many elements, and so their tables do not grow before. */
+    /** So many repeats already take seconds, but a lower bound would refuse requests that earlier releases answered. */
     static final int REPEATS_MAX = 1000;
 
     private static final Set<Type> STRINGS =
