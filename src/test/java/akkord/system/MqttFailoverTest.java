@@ -57,6 +57,9 @@ class MqttFailoverTest {
             try (MqttSocket mourner = connect(3, client("mourner").persistent())) {
                 assertThat(mourner.payloads(1)).containsExactly("node 1 is dead");
             }
+            // The loss of a node is no fault of the others.
+            assertThat(cluster.node(3).timesLogged("the connection to node 1 has ended"))
+                    .isZero();
             cluster.node(1).restart();
             killWhenReplicated(cluster, 2);
             awaitProgress(writers);

@@ -55,7 +55,7 @@ public enum Feature {
     CONSUMER_LIMITS(5, "consumer timeouts of queues, and the default dead-letter queue of JMS"),
     MQTT_SHARDS(5, "MQTT's sessions and retained messages in shards"),
     FENCING_TOKENS(5, "fencing the writes of MQTT connections that were taken over"),
-    SHORT_CALLS(5, "small reads between nodes through the cluster port"),
+    SHORT_CALLS(5, "short calls between nodes through the Kafka port"),
     RECORD_KINDS(5, "subscribers that read past an open transaction"),
     ONE_SPACE(5, "one publish/subscribe space for all protocols, and MQTT subscriptions to plain topics"),
     SERVING_CHECK(4, "waiting until new partitions serve on all nodes"),

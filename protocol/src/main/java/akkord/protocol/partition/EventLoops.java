@@ -41,13 +41,20 @@ public final class EventLoops {
      * The loops of the Kafka port take none, because replication would wait for them.
      */
     public static Executor ofDoorOr(Executor pool) {
-        return task -> {
-            Executor loop = OF_DOOR.get();
-            try {
-                (loop == null ? pool : loop).execute(task);
-            } catch (RejectedExecutionException stopped) {
-                pool.execute(task);
-            }
-        };
+        return task -> execute(OF_DOOR.get(), pool, task);
+    }
+
+    /** Returns an executor for the loop whose thread this is now. The pool stands in on any other thread, and once that loop has stopped. */
+    public static Executor hereOr(Executor pool) {
+        Executor loop = HERE.get();
+        return task -> execute(loop, pool, task);
+    }
+
+    private static void execute(@Nullable Executor loop, Executor pool, Runnable task) {
+        try {
+            (loop == null ? pool : loop).execute(task);
+        } catch (RejectedExecutionException stopped) {
+            pool.execute(task);
+        }
     }
 }

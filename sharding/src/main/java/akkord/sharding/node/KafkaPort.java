@@ -1,6 +1,7 @@
 package akkord.sharding.node;
 
 import akkord.actors.group.core.consumer.TopicRegex;
+import akkord.protocol.call.NodeCalls;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
@@ -66,6 +67,7 @@ final class KafkaPort {
                 context.security().quotas(),
                 NodeMemory.of(node.system()),
                 ClientRoster.of(node.system()),
+                NodeCalls.of(node.system()),
                 context.batchValidator(node.system()),
                 node.quorum(),
                 services);
@@ -111,6 +113,7 @@ final class KafkaPort {
             QuotaLedger quotas,
             MemoryBudget memory,
             ClientRoster roster,
+            NodeCalls nodeCalls,
             BatchValidator validator,
             Supplier<JournalQuorum> journal,
             Supplier<OwnServices> services)

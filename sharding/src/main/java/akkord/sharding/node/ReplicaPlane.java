@@ -4,10 +4,12 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akkord.actors.partition.replication.BatchedChannel;
 import akkord.actors.partition.replication.Replication;
+import akkord.protocol.call.NodeCalls;
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.ControllerCommand.InSyncMember;
+import akkord.protocol.door.kafka.peer.KafkaCallLinks;
 import akkord.protocol.door.kafka.replica.KafkaReplicaFetchers;
 import akkord.protocol.door.kafka.replica.ReplicaFetchSettings;
 import akkord.protocol.memory.NodeMemory;
@@ -23,10 +25,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Connects this node's partitions to other nodes: fetching from leaders, and sending requests to the controller. */
+/** Connects this node's partitions to other nodes: fetching from leaders, making short calls, and sending requests to the controller. */
 final class ReplicaPlane implements ControllerAccess {
 
+    private static final int PROCESSORS_PER_CALL_LOOP = 2;
+
     private final KafkaReplicaFetchers fetchers;
+    private final KafkaCallLinks calls;
     private final Replication replication;
     private volatile @Nullable ControllerAccess controller;
 
@@ -37,8 +42,17 @@ final class ReplicaPlane implements ControllerAccess {
             BrokerSettings broker,
             MetadataCache cache,
             ListenerSecurity interBroker) {
-        fetchers = new KafkaReplicaFetchers(
-                ReplicaFetchSettings.of(effective, broker), nodeId, cache, interBroker, NodeMemory.of(system));
+        ReplicaFetchSettings fetching = ReplicaFetchSettings.of(effective, broker);
+        calls = new KafkaCallLinks(
+                new KafkaCallLinks.Settings(
+                        fetching.transport(),
+                        Math.max(1, Runtime.getRuntime().availableProcessors() / PROCESSORS_PER_CALL_LOOP),
+                        fetching.connectTimeout()),
+                nodeId,
+                interBroker);
+        NodeCalls.of(system).use(calls);
+        NodeStop.at(system, Step.STOP_CONTROLLER, "short calls", calls::close);
+        fetchers = new KafkaReplicaFetchers(fetching, nodeId, cache, interBroker, NodeMemory.of(system));
         NodeStop.at(system, Step.DRAIN_DOORS, "replica fetchers", fetchers::close);
         BatchedChannel channel = new BatchedChannel(
                 nodeId,
@@ -55,6 +69,7 @@ final class ReplicaPlane implements ControllerAccess {
 
     void disconnect(InetAddress abandoned) {
         fetchers.disconnect(abandoned);
+        calls.disconnect(abandoned);
     }
 
     void imageChanged() {

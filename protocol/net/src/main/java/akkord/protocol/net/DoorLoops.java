@@ -9,13 +9,13 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 
-/** The event loops of an optional door. They also write and read the log for their connections (decision 107). */
-final class DoorLoops extends MultiThreadIoEventLoopGroup {
+/** The event loops of an optional door, or of short calls. They also write and read the log for their connections (decision 107). */
+public final class DoorLoops extends MultiThreadIoEventLoopGroup {
 
     /** A loop reads its sockets again after it has run tasks for this long. With much less, it would accept clients faster than it logs them in. */
     private static final long TASKS_MILLIS_MAX = 50;
 
-    DoorLoops(int threads, String name, IoHandlerFactory handlers) {
+    public DoorLoops(int threads, String name, IoHandlerFactory handlers) {
         super(threads, new DefaultThreadFactory(name, true), handlers);
     }
 

@@ -71,7 +71,8 @@ public final class KafkaDoor {
                 context.memory(),
                 context.roster(),
                 node -> node != context.nodeId()
-                        && context.metadata().image().nodes().containsKey(node));
+                        && context.metadata().image().nodes().containsKey(node),
+                context.nodeCalls());
         return new Prepared(settings, services, workers, counters, table);
     }
 

@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka;
 
+import akkord.protocol.call.NodeCalls;
 import akkord.protocol.door.kafka.cluster.ClusterContext;
 import akkord.protocol.door.kafka.fetch.FetchContext;
 import akkord.protocol.door.kafka.group.GroupContext;
@@ -40,5 +41,10 @@ public interface KafkaDoorContext
     /** Called once. All doors of the node share the list. */
     default ClientRoster roster() {
         return new ClientRoster();
+    }
+
+    /** Called once. Has the handlers of other nodes' short calls. */
+    default NodeCalls nodeCalls() {
+        return new NodeCalls();
     }
 }

@@ -2,108 +2,108 @@ package akkord.protocol.services.access;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akka.NotUsed;
-import akka.actor.AbstractActor;
-import akka.actor.ActorRef;
-import akka.actor.ActorSelection;
-import akka.actor.Address;
-import akka.actor.ExtendedActorSystem;
-import akka.actor.Props;
 import akka.actor.typed.ActorSystem;
-import akka.pattern.Patterns;
+import akkord.protocol.call.CallKind;
+import akkord.protocol.call.NodeCalls;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.NodeImage;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
- * Sends small, frequent reads to another node as messages between actors, which cost a fraction of a gRPC call (decision 120). If a
- * read is large, slow or fails, the gRPC call is made after all, and its result counts. Checks no rights. Any thread.
+ * One kind of small, frequent call to another node, which costs a fraction of a gRPC call (decision 120). Any such call may be declined, and
+ * the caller then uses gRPC. Results arrive on an event loop, so their callbacks must not block. Checks no rights. Any thread.
  *
- * @param <Q> the request, which must change nothing
+ * @param <Q> the request
  * @param <R> the response
  */
 public final class ShortCalls<Q extends Message, R extends Message> {
 
-    /** The journal's messages share the connection, and must not wait behind bulk data. */
-    private static final int MESSAGE_BYTES_MAX = 32 << 10;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
+    /** A larger read, as of thousands of partitions, would hold up the other node's event loop. */
+    private static final int READ_REQUEST_BYTES_MAX = 32 << 10;
 
-    private final ExtendedActorSystem system;
+    private final NodeCalls calls;
     private final IntSupplier featureLevel;
-    private final String name;
-    private final Class<Q> requests;
-    private final Class<R> responses;
-    private final boolean hasClusterPort;
+    private final CallKind kind;
+    private final Parser<Q> requests;
+    private final Parser<R> responses;
 
-    /** @param name of the responding actor, under {@code /system} on every node */
     public ShortCalls(
-            ActorSystem<?> system, IntSupplier featureLevel, String name, Class<Q> requests, Class<R> responses) {
-        this.system = (ExtendedActorSystem) system.classicSystem();
+            ActorSystem<?> system, IntSupplier featureLevel, CallKind kind, Parser<Q> requests, Parser<R> responses) {
+        this.calls = NodeCalls.of(system);
         this.featureLevel = featureLevel;
-        this.name = name;
+        this.kind = kind;
         this.requests = requests;
         this.responses = responses;
-        hasClusterPort = system.address().hasGlobalScope();
     }
 
-    /** Starts to answer the other nodes. {@code read} runs on a thread that may wait for the disk. */
-    public void serve(Function<Q, CompletionStage<R>> read) {
-        if (hasClusterPort)
-            system.systemActorOf(
-                    Props.create(Responder.class, () -> new Responder<>(requests, read))
-                            .withDispatcher("akkord.door-dispatcher"),
-                    name);
+    /**
+     * Starts to answer the other nodes.
+     *
+     * @param handler runs on an event loop. It declines a call by failing, so it must then have changed nothing. Its result is cancelled
+     *     when the caller no longer waits
+     */
+    public void serve(Function<Q, CompletionStage<R>> handler) {
+        calls.serve(kind, request -> {
+            try {
+                return map(
+                        handler.apply(parse(requests, request)).toCompletableFuture(),
+                        response -> Optional.of(response.toByteArray()));
+            } catch (RuntimeException repeatedThroughGrpc) {
+                return completedFuture(Optional.empty());
+            }
+        });
     }
 
-    /** @param grpc makes the same read through the node's gRPC port */
-    public CompletionStage<R> call(NodeImage node, Q request, Function<Q, CompletionStage<R>> grpc) {
-        if (!hasClusterPort || !Feature.SHORT_CALLS.isAllowedAt(featureLevel.getAsInt()) || !isSmall(request))
-            return grpc.apply(request);
-        CompletableFuture<Object> reply = new CompletableFuture<>();
-        Patterns.ask(responderOf(node), request, RESPONSE_TIMEOUT)
-                .whenCompleteAsync((response, silent) -> reply.complete(response), system.getDispatcher());
-        return reply.thenCompose(response ->
-                responses.isInstance(response) ? completedFuture(responses.cast(response)) : grpc.apply(request));
+    /** Whether a call to the node is worth trying now. */
+    public boolean canCall(NodeImage node) {
+        return Feature.SHORT_CALLS.isAllowedAt(featureLevel.getAsInt())
+                && calls.links().canCall(node);
     }
 
-    private ActorSelection responderOf(NodeImage node) {
-        Address address = new Address("akka", system.name(), PeerPorts.bracketedHost(node), node.clusterPort());
-        return system.actorSelection(address + "/system/" + name);
+    /** Gives nothing if the call is declined, and fails if its outcome is unknown. Cancelling the result cancels the handler's. */
+    public CompletableFuture<Optional<R>> call(NodeImage node, Q request, Duration timeout) {
+        if (!canCall(node)) return completedFuture(Optional.empty());
+        return map(
+                calls.links().call(node, kind, request.toByteArray(), timeout),
+                response -> response.map(bytes -> parse(responses, bytes)));
     }
 
-    private static boolean isSmall(Message message) {
-        return message.getSerializedSize() <= MESSAGE_BYTES_MAX;
+    /**
+     * Makes a call that changes nothing. If it is large, declined, slow or lost, the gRPC call is made after all, and its result counts.
+     *
+     * @param grpc makes the same read through the node's gRPC port
+     */
+    public CompletionStage<R> read(NodeImage node, Q request, Function<Q, CompletionStage<R>> grpc) {
+        if (request.getSerializedSize() > READ_REQUEST_BYTES_MAX) return grpc.apply(request);
+        return call(node, request, READ_TIMEOUT)
+                .exceptionally(lost -> Optional.empty())
+                .thenCompose(response -> response.isPresent() ? completedFuture(response.get()) : grpc.apply(request));
     }
 
-    /** A classic actor, which replies to the sender, so that the Protobuf messages need no envelope. */
-    private static final class Responder<Q, R extends Message> extends AbstractActor {
+    /** As {@code thenApply}, but cancelling the result also cancels the source. */
+    private static <A, B> CompletableFuture<B> map(CompletableFuture<A> source, Function<A, B> mapping) {
+        CompletableFuture<B> result = source.thenApply(mapping);
+        result.whenComplete((value, failure) -> {
+            if (result.isCancelled()) source.cancel(false);
+        });
+        return result;
+    }
 
-        private final Class<Q> requests;
-        private final Function<Q, CompletionStage<R>> read;
-
-        Responder(Class<Q> requests, Function<Q, CompletionStage<R>> read) {
-            this.requests = requests;
-            this.read = read;
-        }
-
-        @Override
-        public Receive createReceive() {
-            return receiveBuilder().match(requests, this::onRequest).build();
-        }
-
-        private void onRequest(Q request) {
-            ActorRef caller = getSender();
-            completedFuture(request)
-                    .thenCompose(read)
-                    .whenComplete((response, failure) -> caller.tell(
-                            failure == null && isSmall(response) ? response : NotUsed.getInstance(),
-                            ActorRef.noSender()));
+    private static <M> M parse(Parser<M> parser, byte[] bytes) {
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalArgumentException("a node has sent a malformed message", malformed);
         }
     }
 }

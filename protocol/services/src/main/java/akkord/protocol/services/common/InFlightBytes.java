@@ -41,11 +41,7 @@ public final class InFlightBytes {
      */
     public CompletionStage<Void> take(int bytes) {
         synchronized (this) {
-            if (line.isEmpty() && fits(bytes)) {
-                held += bytes;
-                onHeld.accept(held);
-                return CompletableFuture.completedFuture(null);
-            }
+            if (tryTake(bytes)) return CompletableFuture.completedFuture(null);
             if (line.size() >= waitingMax)
                 return CompletableFuture.failedFuture(new RefusedException(
                         ErrorCode.RECORD_LIST_TOO_LARGE,
@@ -55,6 +51,14 @@ public final class InFlightBytes {
             line.add(waiting);
             return waiting.turn;
         }
+    }
+
+    /** Reserves the bytes if that takes no wait. */
+    public synchronized boolean tryTake(int bytes) {
+        if (!line.isEmpty() || !fits(bytes)) return false;
+        held += bytes;
+        onHeld.accept(held);
+        return true;
     }
 
     public void giveBack(long bytes) {

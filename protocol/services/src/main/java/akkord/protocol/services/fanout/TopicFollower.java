@@ -28,15 +28,17 @@ import akkord.protocol.services.common.RecordPage;
 import akkord.protocol.services.common.TailPace;
 import akkord.protocol.services.fanout.core.FollowerCore;
 import akkord.protocol.services.fanout.core.FollowerCore.Start;
-import akkord.protocol.services.fetch.LocalTail;
+import akkord.protocol.services.fetch.Tail;
 import com.google.common.collect.Maps;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,9 @@ public final class TopicFollower implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
 
+    /** A follower of more partitions reads them in one stream from each leader, which holds one response at a time. */
+    private static final int REMOTE_TAILS_MAX = 64;
+
     private final ReaderContext context;
     private final String name;
     private final Start start;
@@ -74,8 +79,11 @@ public final class TopicFollower implements AutoCloseable {
     /** Ends the current fetch. Callbacks of earlier fetches recognise themselves by it. */
     private @Nullable SharedKillSwitch fetch;
 
-    /** The part of the current fetch that this node leads. */
-    private final List<LocalTail> tails = new ArrayList<>();
+    /** The part of the current fetch that this node leads, or follows by short calls. */
+    private final List<Tail> tails = new ArrayList<>();
+
+    /** The part that is read through a gRPC stream only because short calls did not reach its leaders. */
+    private List<TopicPartition> withoutShortCalls = List.of();
 
     private TailPace pace = TailPace.PROMPT;
     private @Nullable TopicImage followed;
@@ -119,7 +127,7 @@ public final class TopicFollower implements AutoCloseable {
         CompletableFuture<Void> round;
         synchronized (this) {
             if (hasAllRecords()) return CompletableFuture.completedFuture(null);
-            tails.forEach(LocalTail::hurry);
+            tails.forEach(Tail::hurry);
             if (nextSync == null) nextSync = new CompletableFuture<>();
             round = nextSync;
             if (isSyncing) return round;
@@ -199,6 +207,8 @@ public final class TopicFollower implements AutoCloseable {
                 if (now.hasLeader()) core.hasLeader(partition, now.leaderEpoch());
                 else if (image.allows(Feature.MQTT_SHARDS)) core.hasNoLeader(partition, now.leaderEpoch());
             });
+        if (withoutShortCalls.stream().anyMatch(context.fetch().remoteTails()::canFollow)
+                && context.streamResets().tryAcquire()) core.restart();
     }
 
     private void askForEnds(CompletableFuture<Void> round) {
@@ -310,8 +320,9 @@ public final class TopicFollower implements AutoCloseable {
         @Override
         public void fetch(Map<TopicPartition, Long> offsets) {
             if (fetch != null) fetch.shutdown();
-            tails.forEach(LocalTail::close);
+            tails.forEach(Tail::close);
             tails.clear();
+            withoutShortCalls = List.of();
             SharedKillSwitch own = KillSwitches.shared("follower");
             fetch = own;
             if (offsets.isEmpty()) return;
@@ -324,22 +335,26 @@ public final class TopicFollower implements AutoCloseable {
                 if (own.equals(fetch)) event.run();
             });
             FetchRequest terms = request.build();
+            TopicId topic = Objects.requireNonNull(core.topic());
+            boolean isNarrow = offsets.size() <= REMOTE_TAILS_MAX;
             offsets.forEach((partition, offset) -> {
                 PartitionFetch from = TopicCalls.from(partition, TopicCalls.at(offset));
-                if (!context.fetch().leads(partition)) request.addPartitions(from);
-                else
-                    tails.add(context.fetch()
-                            .tail(
-                                    terms.toBuilder().addPartitions(from).build(),
-                                    pace,
-                                    read -> whileCurrent.execute(() -> fetched(read)),
-                                    failure -> whileCurrent.execute(() -> refused(List.of(partition), failure))));
+                FetchRequest one = terms.toBuilder().addPartitions(from).build();
+                Consumer<PartitionRecords> reader = read -> whileCurrent.execute(() -> fetched(read));
+                Consumer<Throwable> onFailure =
+                        failure -> whileCurrent.execute(() -> refused(List.of(partition), failure));
+                Tail tail = null;
+                if (context.fetch().leads(partition)) tail = context.fetch().tail(one, pace, reader, onFailure);
+                else if (isNarrow) tail = context.fetch().remoteTails().follow(topic, one, pace, reader, onFailure);
+                if (tail == null) request.addPartitions(from);
+                else tails.add(tail);
             });
             if (request.getPartitionsCount() == 0) return;
 
             List<TopicPartition> remote = request.getPartitionsList().stream()
                     .map(each -> new TopicPartition(name, each.getPartition()))
                     .toList();
+            if (isNarrow) withoutShortCalls = remote;
             Source.lazySource(() -> context.fetch().fetchStream(request.build()))
                     .via(own.<FetchResponse>flow())
                     .runForeach(

@@ -11,8 +11,10 @@ import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.memory.core.Pool;
+import akkord.protocol.partition.EventLoops;
 import akkord.protocol.partition.FetchWait;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.common.TailPace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,11 @@ final class FetchReads {
         this.files = system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher"));
         this.bytes = new FetchBytes(settings.inFlightBytesMax(), settings.bytesLeast(), NodeMemory.of(system), pool);
         this.turns = new ReadTurns(settings.streamsReadingMax());
+    }
+
+    /** Returns the executor on which a reader inside the node gets new records. */
+    Executor executor(TailPace pace) {
+        return pace == TailPace.PROMPT ? EventLoops.ofDoorOr(files) : files;
     }
 
     int bytesMax(FetchRequest request) {

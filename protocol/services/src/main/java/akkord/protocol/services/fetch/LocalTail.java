@@ -1,8 +1,8 @@
 package akkord.protocol.services.fetch;
 
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionRecords;
-import akkord.protocol.partition.EventLoops;
 import akkord.protocol.partition.FetchWait;
 import akkord.protocol.services.common.TailPace;
 import java.util.List;
@@ -16,13 +16,14 @@ import java.util.function.Consumer;
  * Passes the records of a partition that this node leads to a reader inside the node, without a stream. A few new batches are read at once,
  * outside of the memory budget. A backlog and compressed batches are read like any fetch. Any thread.
  */
-public final class LocalTail {
+final class LocalTail implements Tail {
 
     private static final int NEW_BYTES_MAX = 256 << 10;
     private static final long GATHERED_BYTES = 16 << 10;
-    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final FetchReads reads;
+    private final FetchRequest request;
     private final int bytesMax;
     private final TailPace pace;
 
@@ -30,31 +31,44 @@ public final class LocalTail {
     private final Consumer<PartitionRecords> reader;
     private final Consumer<Throwable> onFailure;
 
+    /** @param executor reads the new batches */
     LocalTail(
             FetchReads reads,
             FetchRequest request,
             TailPace pace,
+            Executor executor,
             Consumer<PartitionRecords> reader,
             Consumer<Throwable> onFailure) {
         this.reads = reads;
+        this.request = request;
         this.pace = pace;
         this.reader = reader;
         this.onFailure = onFailure;
         bytesMax = reads.bytesMax(request);
-        Executor executor = pace == TailPace.PROMPT ? EventLoops.ofDoorOr(reads.files) : reads.files;
         wait = new FetchWait(executor, reads::after, FetchWait.FOREVER);
+    }
+
+    /** Begins on another thread. */
+    void begin() {
         reportFailure(reads.start(request)
                 .thenAcceptAsync(started -> readBacklog(started.positions().get(0)), reads.files));
     }
 
-    /** Passes on the records that are being gathered. */
+    /** Begins on this thread, at an offset. Throws a {@link RefusedException} if the partition cannot be read from there. */
+    void beginHere() {
+        reportFailure(reads.reader
+                .start(request.getPartitions(0), false, Isolation.of(request), RecordForm.of(request), reads.files)
+                .thenAccept(this::readNew));
+    }
+
+    @Override
     public void hurry() {
         if (pace != TailPace.GATHERED) return;
         wait.found();
         wait.wake();
     }
 
-    /** A read that is under way may still reach the reader. */
+    @Override
     public void close() {
         wait.end();
     }
@@ -98,6 +112,7 @@ public final class LocalTail {
         if (on == null) return;
 
         on.partition().traffic().fetched(read.bytes());
+        if (wait.isOver()) return;
         FetchPosition next = read.next().answered();
         if (read.isFull()) readBacklog(next);
         else await(next, on, pace == TailPace.GATHERED && read.records() != null);

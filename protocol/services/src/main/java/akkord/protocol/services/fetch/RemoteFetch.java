@@ -55,6 +55,7 @@ public final class RemoteFetch implements Fetch {
     private final MemoryBudget memory;
     private final Pool pool;
     private final LocalFetch here;
+    private final RemoteTails remoteTails;
     private final Function<NodeImage, Fetch> peers;
 
     /** One node's share of a request. @param leader null: this node */
@@ -78,6 +79,7 @@ public final class RemoteFetch implements Fetch {
         this.here = new LocalFetch(system, led, settings, pool);
         this.pool = pool;
         this.peers = peers;
+        this.remoteTails = new RemoteTails(system, metadata, here.reads, led, watch, peers);
     }
 
     public boolean leads(TopicPartition partition) {
@@ -95,9 +97,15 @@ public final class RemoteFetch implements Fetch {
     }
 
     /** Follows the request's one partition, which this node {@link #leads}, until an error. No callback runs inside this call. */
-    public LocalTail tail(
+    public Tail tail(
             FetchRequest request, TailPace pace, Consumer<PartitionRecords> reader, Consumer<Throwable> onFailure) {
-        return new LocalTail(here.reads, request, pace, reader, onFailure);
+        LocalTail tail = new LocalTail(here.reads, request, pace, here.reads.executor(pace), reader, onFailure);
+        tail.begin();
+        return tail;
+    }
+
+    public RemoteTails remoteTails() {
+        return remoteTails;
     }
 
     @Override
@@ -290,7 +298,7 @@ public final class RemoteFetch implements Fetch {
         return GrpcStatuses.failure(why(Stages.cause(failure)));
     }
 
-    private static Refusal why(Throwable failure) {
+    static Refusal why(Throwable failure) {
         if (failure instanceof RefusedException refused) return refused.refusal();
         if (failure instanceof StatusRuntimeException status) {
             ErrorCode code =

@@ -2,7 +2,9 @@ package akkord.protocol.services.produce;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
+import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.BatchesAppended;
 import akkord.protocol.grpc.v1.BatchesPart;
 import akkord.protocol.grpc.v1.FenceRequest;
@@ -50,6 +52,17 @@ public final class PeersService implements Peers {
                 settings.waitingMax(),
                 memory.open(Pool.FORWARDED)::set);
         this.waitingMax = settings.waitingMax();
+        produce.shortAppends().serve(this::appendUnlessFull);
+    }
+
+    /** Answers a short call, whose request has one part. Without room for it, the caller is sent to the stream, which can wait. */
+    private CompletionStage<BatchesAppended> appendUnlessFull(BatchesPart whole) {
+        if (!inFlight.tryTake(whole.getBatches().size()))
+            throw new RefusedException(ErrorCode.LEADER_NOT_AVAILABLE, "too many forwarded requests are under way");
+        // The call may be cancelled, which must not skip the stage that gives the bytes back.
+        return appendReserved(new ForwardedRequest(whole, whole.getBatches()))
+                .toCompletableFuture()
+                .copy();
     }
 
     @Override
@@ -78,10 +91,15 @@ public final class PeersService implements Peers {
             if (refused != null)
                 return new PendingAppend(CompletableFuture.completedFuture(
                         answer(request, new NotAppended(GrpcStatuses.refusal(refused)))));
-            return new PendingAppend(append(request).handle((result, failure) -> {
-                inFlight.giveBack(bytes);
-                return answer(request, failure == null ? result : new NotAppended(GrpcStatuses.refusal(failure)));
-            }));
+            return new PendingAppend(appendReserved(request));
+        });
+    }
+
+    /** Appends a request whose bytes are reserved, and gives them back afterwards. Never fails. */
+    private CompletionStage<BatchesAppended> appendReserved(ForwardedRequest request) {
+        return append(request).handle((result, failure) -> {
+            inFlight.giveBack(request.batches.size());
+            return answer(request, failure == null ? result : new NotAppended(GrpcStatuses.refusal(failure)));
         });
     }
 

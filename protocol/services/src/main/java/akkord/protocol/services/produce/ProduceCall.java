@@ -7,12 +7,14 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Scheduler;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.call.CallKind;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.controller.ProducerIds;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
+import akkord.protocol.grpc.v1.BatchesAppended;
 import akkord.protocol.grpc.v1.BatchesPart;
 import akkord.protocol.grpc.v1.FenceRequest;
 import akkord.protocol.grpc.v1.FenceResponse;
@@ -29,6 +31,7 @@ import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.BatchBytes;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionCommand;
+import akkord.protocol.services.access.ShortCalls;
 import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.OwnWrites;
 import akkord.protocol.services.common.LeaderWatch;
@@ -37,6 +40,7 @@ import akkord.protocol.services.common.RecordProtos;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.payload.PayloadContext;
 import akkord.protocol.services.payload.SchemaEnforcer;
+import akkord.protocol.services.produce.RemoteProduce.Way;
 import akkord.protocol.services.transaction.RetriedAppends;
 import akkord.protocol.services.transaction.TransactionPosition;
 import akkord.protocol.services.transaction.TransactionsSettings;
@@ -76,6 +80,7 @@ public final class ProduceCall implements OwnWrites {
     private final ProduceContext context;
     private final TopicConfigs configs;
     private final LocalLeaders led;
+    private final ShortCalls<BatchesPart, BatchesAppended> shortAppends;
     private final RemoteProduce elsewhere;
     private final ExecutionContextExecutor answering;
     private final Scheduler timers;
@@ -97,8 +102,17 @@ public final class ProduceCall implements OwnWrites {
         this.configs = context.configs();
         this.led = context.leaders();
         this.routers = new Routers(partition -> led.find(partition) != null);
+        this.shortAppends = new ShortCalls<>(
+                system,
+                () -> context.metadata().image().featureLevel(),
+                CallKind.APPEND,
+                BatchesPart.parser(),
+                BatchesAppended.parser());
         this.elsewhere = new RemoteProduce(
-                context.peers(), new LeaderWatch(context.metadata(), led, system.executionContext()), settings);
+                context.peers(),
+                shortAppends,
+                new LeaderWatch(context.metadata(), led, system.executionContext()),
+                settings);
         this.answering = system.executionContext();
         this.timers = system.scheduler();
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher"));
@@ -170,6 +184,10 @@ public final class ProduceCall implements OwnWrites {
         return fences.ask(request);
     }
 
+    ShortCalls<BatchesPart, BatchesAppended> shortAppends() {
+        return shortAppends;
+    }
+
     CompletionStage<FenceResponse> fenceHere(FenceRequest request) {
         return completedFuture(request).thenCompose(fences::serve);
     }
@@ -183,7 +201,7 @@ public final class ProduceCall implements OwnWrites {
                 .setExistingTopic(true)
                 .setTimeoutMs(timeoutMillis)
                 .build();
-        return start(terms, records, begin(), numbering)
+        return start(terms, records, begin(), numbering, Way.FASTEST)
                 .thenCompose(sent -> sent.thenApply(ProduceAnswer::firstOffset));
     }
 
@@ -276,19 +294,24 @@ public final class ProduceCall implements OwnWrites {
 
     private CompletionStage<CompletionStage<ProduceResponse>> start(
             ProduceRequest request, WritingCall call, Numbering numbering) {
-        return start(request, Lists.transform(request.getRecordsList(), RecordProtos::record), call, numbering)
+        return start(
+                        request,
+                        Lists.transform(request.getRecordsList(), RecordProtos::record),
+                        call,
+                        numbering,
+                        Way.STREAM)
                 .thenApply(sent -> sent.thenApplyAsync(ProduceAnswer::response, answering));
     }
 
     /** @param request its own records are ignored */
     private CompletionStage<CompletionStage<ProduceAnswer>> start(
-            ProduceRequest request, List<LogRecord> records, WritingCall call, Numbering numbering) {
+            ProduceRequest request, List<LogRecord> records, WritingCall call, Numbering numbering, Way way) {
         try {
             if (records.isEmpty()) throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request has no records");
             Acks acks = check(request);
             return topic(request)
                     .thenCompose(topic -> validated(topic, records))
-                    .thenApply(topic -> append(topic, request, records, acks, call, numbering));
+                    .thenApply(topic -> append(topic, request, records, acks, call, numbering, way));
         } catch (RefusedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -344,7 +367,8 @@ public final class ProduceCall implements OwnWrites {
             List<LogRecord> records,
             Acks acks,
             WritingCall call,
-            Numbering numbering) {
+            Numbering numbering,
+            Way way) {
         TransactionPosition position =
                 request.hasTransaction() ? call.positions().next(request.getTransaction()) : null;
         ToIntFunction<LogRecord> router = position == null ? routers.of(topic) : routers.of(topic, position);
@@ -372,7 +396,8 @@ public final class ProduceCall implements OwnWrites {
                     batches,
                     request.getOnlyHere(),
                     asRecords,
-                    deadlineMillis);
+                    deadlineMillis,
+                    way);
             CompletableFuture<AppendResult> result;
             if (acks != Acks.ALL || request.getOnlyHere()) result = write.get();
             else if (position != null) result = call.appends().append(partition, deadlineMillis, write);
@@ -396,10 +421,20 @@ public final class ProduceCall implements OwnWrites {
             boolean onlyHere,
             @Nullable Supplier<ProduceRequest> asRecords,
             long deadlineMillis) {
+        return attempt(head, batches, onlyHere, asRecords, deadlineMillis, Way.STREAM);
+    }
+
+    private CompletableFuture<AppendResult> attempt(
+            BatchesPart head,
+            ByteBuffer batches,
+            boolean onlyHere,
+            @Nullable Supplier<ProduceRequest> asRecords,
+            long deadlineMillis,
+            Way way) {
         NodeImage leader = onlyHere ? null : led.elsewhere(new TopicPartition(head.getTopic(), head.getPartition()));
         if (leader == null) return send(head, batches, deadlineMillis);
         Duration atMost = settings.answerSlack().plusMillis(timeoutMillis(head.getTimeoutMs()));
-        return elsewhere.produce(leader, head, batches, asRecords, atMost);
+        return elsewhere.produce(leader, head, batches, asRecords, atMost, way);
     }
 
     /** Appends batches that another node has forwarded. Only the partition validates them. */

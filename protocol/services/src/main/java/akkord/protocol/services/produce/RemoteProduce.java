@@ -1,14 +1,17 @@
 package akkord.protocol.services.produce;
 
+import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.grpc.v1.BatchesAppended;
 import akkord.protocol.grpc.v1.BatchesPart;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.AppendResult.NotAppended;
 import akkord.protocol.services.access.PeerPorts;
+import akkord.protocol.services.access.ShortCalls;
 import akkord.protocol.services.common.LeaderWatch;
 import akkord.protocol.time.Stages;
 import java.nio.ByteBuffer;
@@ -31,13 +34,27 @@ final class RemoteProduce {
     private static final int PART_BYTES_MAX = 256 << 10;
 
     private final PeerPorts peers;
+    private final ShortCalls<BatchesPart, BatchesAppended> calls;
     private final LeaderWatch leaders;
     private final int waitingMax;
     private final int partBytesMax;
     private final Duration slack;
     private final Map<Integer, PeerLink> links = new HashMap<>();
 
-    RemoteProduce(PeerPorts peers, LeaderWatch leaders, ProduceSettings settings) {
+    /** How batches travel to their leader. */
+    enum Way {
+        /** Keeps the order of all requests. */
+        STREAM,
+        /** A short call if the batches are small and have sequence numbers, since these two ways can overtake each other. */
+        FASTEST
+    }
+
+    RemoteProduce(
+            PeerPorts peers,
+            ShortCalls<BatchesPart, BatchesAppended> calls,
+            LeaderWatch leaders,
+            ProduceSettings settings) {
+        this.calls = calls;
         this.leaders = leaders;
         this.peers = peers;
         this.waitingMax = settings.waitingMax();
@@ -54,18 +71,40 @@ final class RemoteProduce {
             BatchesPart head,
             ByteBuffer batches,
             @Nullable Supplier<ProduceRequest> asRecords,
-            Duration atMost) {
+            Duration atMost,
+            Way way) {
         ForwardedBatches passed = new ForwardedBatches(head, batches, asRecords, partBytesMax);
         // Later than the client's timeout; this only frees the request's slot.
-        long millis = atMost.plus(slack).toMillis();
-        CompletableFuture<AppendResult> answer = passed.answer().orTimeout(millis, TimeUnit.MILLISECONDS);
+        Duration timeout = atMost.plus(slack);
+        CompletableFuture<AppendResult> answer = passed.answer();
         CompletableFuture<Boolean> replaced = leaders.whenReplaced(leader, List.of(passed.partition()));
         replaced.thenAccept(isReplaced -> {
             if (isReplaced) passed.fail(new IllegalStateException("it no longer leads the partition"));
         });
         answer.whenComplete((result, failure) -> replaced.complete(false));
-        link(leader).send(passed);
+        boolean isShort = way == Way.FASTEST
+                && batches.remaining() <= partBytesMax
+                && RecordBatch.producerId(batches, batches.position()) >= 0;
+        if (isShort) sendShort(leader, passed, timeout);
+        else stream(leader, passed, timeout);
         return answer.exceptionally(lost -> new NotAppended(refusal(leader, passed, Stages.cause(lost))));
+    }
+
+    /** A call that is lost is not repeated here: the producer must learn that it may still arrive. */
+    private void sendShort(NodeImage leader, ForwardedBatches passed, Duration timeout) {
+        for (BatchesPart whole : passed.parts())
+            calls.call(leader, whole, timeout)
+                    .thenAccept(response ->
+                            response.ifPresentOrElse(passed::answered, () -> stream(leader, passed, timeout)))
+                    .exceptionally(lost -> {
+                        passed.fail(lost);
+                        return null;
+                    });
+    }
+
+    private void stream(NodeImage leader, ForwardedBatches passed, Duration timeout) {
+        if (passed.answer().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).isDone()) return;
+        link(leader).send(passed);
     }
 
     private static Refusal refusal(NodeImage leader, ForwardedBatches passed, Throwable lost) {

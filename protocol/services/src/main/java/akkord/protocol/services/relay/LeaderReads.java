@@ -2,6 +2,7 @@ package akkord.protocol.services.relay;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
+import akkord.protocol.call.CallKind;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchClient;
 import akkord.protocol.grpc.v1.FetchRequest;
@@ -20,6 +21,7 @@ import akkord.protocol.services.access.ShortCalls;
 import akkord.protocol.services.fetch.RemoteFetch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The reading services of other nodes: relayed once all nodes have the service {@code Relay}, and called directly until then. */
 public final class LeaderReads {
@@ -40,9 +42,9 @@ public final class LeaderReads {
         ends = new ShortCalls<>(
                 ports.system(),
                 () -> metadata.image().featureLevel(),
-                "log-ends",
-                FetchRequest.class,
-                FetchResponse.class);
+                CallKind.LOG_ENDS,
+                FetchRequest.parser(),
+                FetchResponse.parser());
         // No size limits: the leader limits its responses, as for its own clients.
         relays = new PeerClients<>(
                 ports, RelayClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
@@ -59,16 +61,18 @@ public final class LeaderReads {
 
     /** As {@link #fetch}, for the records that this node reads for itself. */
     public Fetch ownFetch(NodeImage leader) {
-        Fetch grpc = isRelayed() ? relayed(leader, true) : fetches.of(leader);
+        Supplier<Fetch> grpc = () -> isRelayed() ? relayed(leader, true) : fetches.of(leader);
         return new Fetch() {
             @Override
             public CompletionStage<FetchResponse> fetch(FetchRequest request) {
-                return asksOnlyForEnds(request) ? ends.call(leader, request, grpc::fetch) : grpc.fetch(request);
+                return asksOnlyForEnds(request)
+                        ? ends.read(leader, request, same -> grpc.get().fetch(same))
+                        : grpc.get().fetch(request);
             }
 
             @Override
             public Source<FetchResponse, NotUsed> fetchStream(FetchRequest request) {
-                return grpc.fetchStream(request);
+                return grpc.get().fetchStream(request);
             }
         };
     }

@@ -55,6 +55,7 @@ public final class ServiceParts {
         ownFetch = new RemoteFetch(
                 system, leaders::ownFetch, context.metadata(), context.leaders(), settings.fetch(), Pool.OWN_READS);
         leaders.serveEnds(ownFetch);
+        ownFetch.remoteTails().serve();
         writing = new ProduceContext(
                 context.metadata(),
                 context.leaders(),

@@ -126,8 +126,13 @@ final class Admission extends ChannelInboundHandlerAdapter {
     private boolean isFollower(ByteBuf first) {
         int begin = first.readerIndex();
         return first.readableBytes() > CLIENT_ID_AT + Listener.FOLLOWERS_CLIENT_ID.length()
-                && first.getShort(begin + KEY_AT) == (nodesLogIn ? ApiKeys.SASL_HANDSHAKE : ApiKeys.FETCH).id
+                && isFirstOfNode(first.getShort(begin + KEY_AT))
                 && Listener.FOLLOWERS_CLIENT_ID.contentEquals(first.getCharSequence(
                         begin + CLIENT_ID_AT, Listener.FOLLOWERS_CLIENT_ID.length(), StandardCharsets.ISO_8859_1));
+    }
+
+    /** Without a login, a follower begins with its fetch, and a connection for short calls with an envelope. */
+    private boolean isFirstOfNode(short key) {
+        return nodesLogIn ? key == ApiKeys.SASL_HANDSHAKE.id : key == ApiKeys.FETCH.id || key == ApiKeys.ENVELOPE.id;
     }
 }

@@ -165,7 +165,7 @@ final class CallQueue {
     /**
      * Called when a response's write has completed or failed. The channel lowers its pending bytes right afterwards.
      */
-    private void answerSent() {
+    void answerSent() {
         if (!unsent.isEmpty()) scheduleDrain.run();
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
     private boolean reading;
+    private boolean isOfNode;
+
+    /** Gets all further frames, once another node has switched its connection to short calls. */
+    private @Nullable ServedCalls shortCalls;
+
     /** The client is gone; its complete requests are still handled, within the usual bounds. */
     private boolean inputEnded;
 
@@ -136,8 +142,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     @Override
     public void frame(ByteBuf frame) {
         liveness.frameEnded();
-        if (login.expectsBareToken()) SaslRequests.bareToken(this, frame);
-        else request(frame, false);
+        if (shortCalls != null) {
+            if (!shortCalls.accept(frame)) hangUp("it sent a malformed short call");
+        } else if (login.expectsBareToken()) SaslRequests.bareToken(this, frame);
+        else if (beginsShortCalls(frame)) {
+            frame.release();
+            shortCalls = new ServedCalls(services.nodeCalls(), channel, settings.requestBytesMax(), calls::answerSent);
+        } else request(frame, false);
+    }
+
+    /** Short calls check no rights. Where nodes have a secret, the connection's latest login must therefore be a node's. */
+    private boolean beginsShortCalls(ByteBuf frame) {
+        return isOfNode
+                && RequestDecoder.apiKey(frame) == ApiKeys.ENVELOPE.id
+                && login.isKnown()
+                && (login.caller().node() || login.listener().secret().isEmpty())
+                && calls.isEmpty();
     }
 
     private void request(ByteBuf frame, boolean hasMemory) {
@@ -343,6 +363,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     }
 
     void servesNode() {
+        isOfNode = true;
         held.servesNode();
         listed.remove();
     }

@@ -10,8 +10,8 @@ import java.util.function.IntPredicate;
  */
 final class FollowerPlaces {
 
-    /** A follower needs one. The others are for its connections that broke without this node noticing. */
-    static final int PER_NODE = 4;
+    /** A node needs one to follow and one for short calls. The others are for its connections that broke without this node noticing. */
+    static final int PER_NODE = 8;
 
     private final IntPredicate isOtherNode;
     private final Map<Integer, Integer> taken = new HashMap<>();

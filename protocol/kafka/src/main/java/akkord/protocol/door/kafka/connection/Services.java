@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.connection;
 
+import akkord.protocol.call.NodeCalls;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.quota.QuotaLedger;
 import akkord.protocol.roster.ClientRoster;
@@ -20,7 +21,8 @@ public record Services(
         QuotaLedger quotas,
         MemoryBudget memory,
         ClientRoster roster,
-        IntPredicate isOtherNode) {
+        IntPredicate isOtherNode,
+        NodeCalls nodeCalls) {
     /** Without quotas, without a limit on memory, and without other nodes. */
     public Services(RequestKinds kinds, Executor workers, Page page, TransferCounters counters) {
         this(
@@ -31,6 +33,7 @@ public record Services(
                 QuotaLedger.NONE,
                 MemoryBudget.unlimited(),
                 new ClientRoster(),
-                node -> false);
+                node -> false,
+                new NodeCalls());
     }
 }

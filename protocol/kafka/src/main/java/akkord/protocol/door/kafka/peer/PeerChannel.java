@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.peer;
 
+import akkord.protocol.door.kafka.connection.CallFrames;
 import akkord.protocol.door.kafka.connection.ForeignProtocol;
 import akkord.protocol.door.kafka.connection.FrameAllocator;
 import akkord.protocol.door.kafka.connection.FrameReader;
@@ -9,9 +10,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
@@ -20,16 +23,19 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Readable;
+import org.jspecify.annotations.Nullable;
 
 /** One connection to another node's Kafka port: requests go out, answers come in, in their order. Event loop only. */
 public final class PeerChannel extends ChannelInboundHandlerAdapter implements FrameReader.Frames {
 
     private static final int LENGTH_BYTES = 4;
+    private static final WriteBufferWaterMark UNSENT_CALLS = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private final Channel channel;
     private final FrameReader frames;
     private PeerRequests requests;
     private Listener listener;
+    private @Nullable Consumer<CallFrames.Frame> calls;
     private int sentCount;
     private int answeredCount;
     private String closedBecause = "the connection was closed";
@@ -60,6 +66,13 @@ public final class PeerChannel extends ChannelInboundHandlerAdapter implements F
     void use(PeerRequests next, Listener told) {
         requests = next;
         listener = told;
+    }
+
+    /** Passes all further frames to {@code receiver} as those of short calls, and returns their writer. */
+    CallFrames switchToCalls(Consumer<CallFrames.Frame> receiver) {
+        calls = receiver;
+        channel.config().setWriteBufferWaterMark(UNSENT_CALLS);
+        return new CallFrames(channel, () -> {});
     }
 
     @Override
@@ -94,12 +107,16 @@ public final class PeerChannel extends ChannelInboundHandlerAdapter implements F
         channel.close();
     }
 
-    /** Resets the connection if it goes to that address. An orderly close would retransmit unsent data for minutes. */
-    public void abortIfTo(InetAddress abandoned) {
-        if (!(channel.remoteAddress() instanceof InetSocketAddress remote) || !abandoned.equals(remote.getAddress()))
-            return;
+    /** Resets the connection. An orderly close would retransmit unsent data for minutes. */
+    void abort(String why) {
         if (channel.isOpen()) channel.config().setOption(ChannelOption.SO_LINGER, 0);
-        close("it has left the address " + abandoned.getHostAddress());
+        close(why);
+    }
+
+    /** Resets the connection if it goes to that address. */
+    public void abortIfTo(InetAddress abandoned) {
+        if (channel.remoteAddress() instanceof InetSocketAddress remote && abandoned.equals(remote.getAddress()))
+            abort("it has left the address " + abandoned.getHostAddress());
     }
 
     @Override
@@ -115,6 +132,10 @@ public final class PeerChannel extends ChannelInboundHandlerAdapter implements F
     @Override
     public void frame(ByteBuf frame) {
         try {
+            if (calls != null) {
+                calls.accept(CallFrames.parse(frame));
+                return;
+            }
             ByteBuffer bytes = frame.nioBuffer();
             ByteBufferAccessor in = new ByteBufferAccessor(bytes);
             short headerVersion = requests.key().responseHeaderVersion(requests.version());

@@ -1,4 +1,4 @@
-/** The client side of connections to other nodes' Kafka ports, for any request kind. Depends on Netty and the codec. */
+/** The client side of connections to other nodes' Kafka ports, for any request kind and for short calls. Depends on Netty and the codec. */
 @NullMarked
 package akkord.protocol.door.kafka.peer;
 

@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
@@ -126,6 +127,22 @@ class BackPressureTest {
                 assertThat(client.answered())
                         .as("sent at once, now that there is room")
                         .isEqualTo(i);
+        }
+    }
+
+    @Test
+    void aNodesShortCallsAreReadOnWhileClientsFillTheMemoryForUnsentAnswers() {
+        SharedMemory memory = EmbeddedConnection.sharedMemory();
+        memory.unsentAnswers().share().count(EmbeddedConnection.UNSENT_ANSWER_BYTES_MAX);
+        try (EmbeddedConnection node = new EmbeddedConnection(key -> null, memory)) {
+            node.servesNode();
+            node.stall();
+            node.receive(EmbeddedConnection.request(ApiKeys.ENVELOPE, 0, 0, new EnvelopeRequestData()));
+            assertThat(node.isReadFrom()).isFalse();
+
+            node.takeOnce();
+
+            assertThat(node.isReadFrom()).isTrue();
         }
     }
 

@@ -1,5 +1,6 @@
 package akkord.protocol.door.kafka.connection;
 
+import akkord.protocol.call.NodeCalls;
 import akkord.protocol.door.kafka.login.Login;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.quota.QuotaLedger;
@@ -79,7 +80,8 @@ public final class EmbeddedConnection implements AutoCloseable {
                 QuotaLedger.NONE,
                 budget,
                 new ClientRoster(),
-                node -> false);
+                node -> false,
+                new NodeCalls());
         channel.config().setWriteBufferWaterMark(UNSENT);
         Login login =
                 new Login(ListenerSecurity.OPEN, InetAddress.getLoopbackAddress(), channel.eventLoop(), caller -> {});

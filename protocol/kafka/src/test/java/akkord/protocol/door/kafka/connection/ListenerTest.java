@@ -2,6 +2,7 @@ package akkord.protocol.door.kafka.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.call.NodeCalls;
 import akkord.protocol.door.kafka.connection.RequestRow.Where;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.net.ConnectionCounts;
@@ -85,7 +86,8 @@ class ListenerTest {
                 QuotaLedger.NONE,
                 MemoryBudget.unlimited(),
                 new ClientRoster(),
-                node -> node == 2);
+                node -> node == 2,
+                new NodeCalls());
         listener = Listener.bind(settings, services, Transport.of(transport), new InetSocketAddress("127.0.0.1", 0))
                 .toCompletableFuture()
                 .get(PATIENCE_SECONDS, TimeUnit.SECONDS);

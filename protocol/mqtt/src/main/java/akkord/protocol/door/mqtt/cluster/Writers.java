@@ -72,14 +72,10 @@ final class Writers implements Appender.Gate<Writers.Sender> {
         this.lease = lease;
         this.metadata = metadata;
         this.settings = settings;
-        this.executor = executor;
+        this.executor = EventLoops.ofDoorOr(executor);
         // After a failure the partition has been unavailable for as long as a write may take.
         appender = new Appender<>(
-                store,
-                this,
-                settings.batchBytesMax(),
-                Appender.AfterFailure.FAIL_WAITING,
-                EventLoops.ofDoorOr(executor));
+                store, this, settings.batchBytesMax(), Appender.AfterFailure.FAIL_WAITING, this.executor);
     }
 
     static Outcome outcome(CallFailure failure) {

@@ -1,5 +1,6 @@
 package akkord.protocol.door.mqtt.shard;
 
+import akkord.protocol.call.CallKind;
 import akkord.protocol.door.mqtt.state.OwnersCodec;
 import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttClient;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -63,9 +65,9 @@ public final class ShardQueries {
         shortCalls = new ShortCalls<>(
                 ports.system(),
                 featureLevel,
-                "mqtt-shard-reads",
-                ReadMqttShardsRequest.class,
-                ReadMqttShardsResponse.class);
+                CallKind.MQTT_SHARDS,
+                ReadMqttShardsRequest.parser(),
+                ReadMqttShardsResponse.parser());
         shortCalls.serve(held::read);
         timeoutMillis = timeout.toMillis();
         executor = ports.system().executionContext();
@@ -149,10 +151,11 @@ public final class ShardQueries {
     }
 
     private CompletionStage<ReadMqttShardsResponse> read(NodeImage holder, ReadMqttShardsRequest request) {
-        MqttClient grpc = peers.of(holder);
+        Function<ReadMqttShardsRequest, CompletionStage<ReadMqttShardsResponse>> grpc =
+                same -> peers.of(holder).readShards(same);
         boolean isLikelyLarge =
                 request.hasRetainedTopic() || !request.getAfter().isEmpty();
-        return isLikelyLarge ? grpc.readShards(request) : shortCalls.call(holder, request, grpc::readShards);
+        return isLikelyLarge ? grpc.apply(request) : shortCalls.read(holder, request, grpc);
     }
 
     /** By shard: the node to ask, unless it is this one. */

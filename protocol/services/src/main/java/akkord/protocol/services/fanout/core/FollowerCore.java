@@ -243,7 +243,8 @@ public final class FollowerCore<S> {
         return synced;
     }
 
-    private void restart() {
+    /** Ends the current fetch, and begins another at the present offsets. */
+    public void restart() {
         if (offsets.size() < partitions.size()) locate();
         fetching.clear();
         fetching.addAll(offsets.keySet());
