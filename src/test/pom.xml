@@ -37,6 +37,25 @@
     <testResources><testResource><directory>${project.basedir}/resources</directory></testResource></testResources>
     <plugins>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <!-- ArchUnit's model of our classes takes 400 MiB. Beside it, the nodes inside the tests' JVM would meet one full garbage
+               collection after the other, each long enough for a cluster to remove a node. So it gets a JVM of its own. -->
+          <execution>
+            <id>default-test</id>
+            <configuration><excludedGroups>archunit,${test.tags.out}</excludedGroups></configuration>
+          </execution>
+          <execution>
+            <id>archunit</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <groups>archunit</groups>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <!-- other people's clients, each in a folder of its own with what it was released with -->

@@ -21,12 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The map of ARCHITECTURE.md, held: which package may know which. */
-@Execution(ExecutionMode.CONCURRENT)
-@Tag("quick")
+@Tag("archunit")
 class LayeringTest {
 
     private static final String GENERATED = "akkord.protocol.grpc..";

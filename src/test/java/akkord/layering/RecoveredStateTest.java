@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Finds the places where a cluster stores state: the actors that write to the journal, the parts of the metadata, and the internal
  * topics. Each needs a {@link StateKind}, which all three recoveries use, or a reason why another cluster does not need it.
  */
+@Tag("archunit")
 class RecoveredStateTest {
 
     private static final Map<StateKind, List<String>> RECOVERED = Map.of(
