@@ -40,7 +40,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <!-- ArchUnit's model of our classes takes 400 MiB. Beside it, the nodes inside the tests' JVM would meet one full garbage
-               collection after the other, each long enough for a cluster to remove a node. So it gets a JVM of its own. -->
+               collection after the other, and such pauses can make a cluster remove a node. So it gets a JVM of its own. -->
           <execution>
             <id>default-test</id>
             <configuration><excludedGroups>archunit,${test.tags.out}</excludedGroups></configuration>
