@@ -7,9 +7,11 @@ import akka.actor.ActorSystem;
 import akka.actor.BootstrapSetup;
 import akka.actor.Identify;
 import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.javadsl.Adapter;
 import akka.pattern.Patterns;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import akkord.protocol.security.authentication.ClusterSecret;
+import akkord.sharding.membership.AkkaConnections;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -34,8 +36,7 @@ class ClusterPortTlsTest {
     @AfterEach
     void stop() {
         systems.forEach(ActorSystem::terminate);
-        systems.forEach(
-                system -> system.getWhenTerminated().toCompletableFuture().join());
+        systems.forEach(system -> assertThat(system.getWhenTerminated()).succeedsWithin(PATIENCE));
     }
 
     @Test
@@ -99,6 +100,7 @@ class ClusterPortTlsTest {
                 "nodes",
                 ActorSystemSetup.create(BootstrapSetup.create(config), SSLEngineProviderSetup.create(own -> engines)));
         systems.add(system);
+        AkkaConnections.abortAtTermination(Adapter.toTyped(system));
         return system;
     }
 }
