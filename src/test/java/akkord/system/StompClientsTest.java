@@ -51,7 +51,7 @@ class StompClientsTest {
     @Test
     void stompJsWorksInABrowser() {
         Debian.needs("chromium", "/usr/bin/chromium");
-        node.run("topic", "create", "clicks");
+        node.run("topic", "create", "clicks").succeeded();
         try (StompClient client = StompClient.open(PORT).connect()) {
             client.send("/queue/for-browser", "größe", "trace:a\\cb").subscribe("/queue/from-browser");
 

@@ -3,7 +3,7 @@ package akkord.system.limits;
 import static akkord.system.amqp.Rabbit.WITHIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.system.Eventually;
+import akkord.system.Akkord.Outcome;
 import akkord.system.Ports;
 import akkord.system.RunningNode;
 import akkord.system.amqp.Rabbit;
@@ -51,15 +51,18 @@ final class GoodClients {
         }
     }
 
-    private void writeOverKafkaGrpcAndHttp(RunningNode node) {
+    /** Each write checks its acknowledgement, so a record that the readers miss has been lost, not refused. */
+    private void writeOverKafkaGrpcAndHttp(RunningNode node) throws Exception {
         Map<String, Object> settings = Map.of("bootstrap.servers", node.kafkaServer(), "transactional.id", "good");
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>(TOPIC, "1"));
+            var sent = producer.send(new ProducerRecord<>(TOPIC, "1"));
             producer.commitTransaction();
+            assertThat(sent.get().hasOffset()).isTrue();
         }
-        node.run("2\n".getBytes(StandardCharsets.UTF_8), "produce", TOPIC);
+        Outcome produced = node.run("2\n".getBytes(StandardCharsets.UTF_8), "produce", TOPIC);
+        assertThat(produced.err()).as(node::logTail).startsWith("Wrote 1 record");
         new Http(node.server()).produce(TOPIC, 0, 3, 4);
     }
 
@@ -81,12 +84,11 @@ final class GoodClients {
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(TOPIC));
             List<String> values = new ArrayList<>();
-            Eventually.holds("the group reads this round's records", WITHIN, () -> {
+            long deadline = System.nanoTime() + WITHIN.toNanos();
+            while (values.size() < 3 && System.nanoTime() < deadline)
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
-                return values.size() >= 3;
-            });
             consumer.commitSync();
-            assertThat(values).containsExactly("1", "2", "3");
+            assertThat(values).as(node::logTail).containsExactly("1", "2", "3");
         }
     }
 

@@ -215,7 +215,7 @@ class SharedLimitsTest {
         assertThat(node.run("consume", "damaged", "--from-beginning", "--max", "2")
                         .err())
                 .contains("offset 1");
-        node.run("next\n".getBytes(UTF_8), "produce", "damaged");
+        node.run("next\n".getBytes(UTF_8), "produce", "damaged").succeeded();
         assertThat(subscriber.bodies(2)).endsWith("next");
     }
 

@@ -448,7 +448,7 @@ class StompTest {
 
     @Test
     void kafkaHttpAndGrpcReadWhatStompWritesWithItsHeaders() throws Exception {
-        node.run("topic", "create", "written", "--partitions=2");
+        node.run("topic", "create", "written", "--partitions=2").succeeded();
         connect()
                 .send("/log/written", "größe", "akkord-key:k", "akkord-partition:1", "trace:a\\cb\\nc")
                 .send("/queue/for-kafka", "task", "trace:7");
@@ -477,7 +477,7 @@ class StompTest {
 
     @Test
     void stompReadsWhatKafkaHttpAndGrpcWriteWithItsHeaders() throws Exception {
-        node.run("topic", "create", "read", "--partitions=1");
+        node.run("topic", "create", "read", "--partitions=1").succeeded();
         StompClient log = connect().subscribe("/log/read");
         StompClient queue = connect().subscribe("/queue/from-kafka");
         StompClient topic = connect().send("/topic/first", "creates the topic").subscribe("/topic/from.*");
@@ -500,7 +500,8 @@ class StompTest {
                     .doesNotContainKey("ack");
             assertThat(message.headers().values()).containsAnyOf("from.kafka", "/topic/from.kafka");
         }
-        node.run("grpc\n".getBytes(UTF_8), "produce", "read", "--header=trace=8");
+        node.run("grpc\n".getBytes(UTF_8), "produce", "read", "--header=trace=8")
+                .succeeded();
         assertThat(log.message().headers()).contains(entry("trace", "8"), entry("akkord-offset", "1"));
         HTTP.send(
                 HttpRequest.newBuilder(URI.create("http://" + node.server() + "/topics/read"))
