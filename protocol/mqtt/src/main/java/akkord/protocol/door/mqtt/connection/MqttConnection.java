@@ -2,6 +2,7 @@ package akkord.protocol.door.mqtt.connection;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
@@ -24,6 +25,7 @@ import akkord.protocol.door.mqtt.session.Session;
 import akkord.protocol.door.mqtt.session.StateLog;
 import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.SessionLimit;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.StoredUserGroups;
@@ -40,6 +42,7 @@ import akkord.protocol.time.SteadyTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -159,14 +162,12 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter
         output.flush();
     }
 
-    /** Rounds the time down to a tenth of the delay, so that the checkpoints of many sessions share their batches. */
     @Override
     public void within(long delayMillis, Runnable task) {
-        long nanos = MILLISECONDS.toNanos(delayMillis);
-        connection
-                .channel()
-                .eventLoop()
-                .schedule(() -> run(task), nanos - Math.floorMod(System.nanoTime(), nanos / 10 + 1), NANOSECONDS);
+        Instant now = Instant.now();
+        long epochNanos = SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
+        long nanos = Shards.nanosUntilTurn(clientId, MILLISECONDS.toNanos(delayMillis), epochNanos);
+        connection.channel().eventLoop().schedule(() -> run(task), nanos, NANOSECONDS);
     }
 
     @Override

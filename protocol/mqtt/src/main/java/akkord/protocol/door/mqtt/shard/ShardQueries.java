@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +33,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 /** Sends queries to the nodes that hold their shards, and retries while a shard moves or loads. Any thread. */
 public final class ShardQueries {
@@ -40,16 +40,13 @@ public final class ShardQueries {
     /** How often a waiting call looks whether its shards have moved. */
     private static final long CHECK_MILLIS = 500;
 
-    private static final long BACKOFF_MILLIS_MIN = 10;
-    private static final long BACKOFF_MILLIS_MAX = 500;
-
     private final HeldShards held;
     private final IntFunction<Optional<NodeImage>> otherHolder;
     private final PeerClients<MqttClient> peers;
     private final ShortCalls<ReadMqttShardsRequest, ReadMqttShardsResponse> shortCalls;
     private final long timeoutMillis;
     private final Executor executor;
-    private volatile boolean isClosed;
+    private final QueryRetries retries;
 
     /** @param otherHolder gives a shard's node, unless that is this one */
     public ShardQueries(
@@ -68,14 +65,16 @@ public final class ShardQueries {
                 CallKind.MQTT_SHARDS,
                 ReadMqttShardsRequest.parser(),
                 ReadMqttShardsResponse.parser());
-        shortCalls.serve(held::read);
+        shortCalls.serve(this::answerShortCall);
         timeoutMillis = timeout.toMillis();
         executor = ports.system().executionContext();
+        retries = new QueryRetries(
+                this::probe, backoff -> Stages.after(backoff, executor), SteadyTime::millis, timeoutMillis);
     }
 
     /** Returns a page for each shard of the request. Fails after the timeout. */
     public CompletionStage<Map<Integer, MqttShardPage>> ask(ReadMqttShardsRequest request) {
-        for (int shard : request.getShardsMap().keySet()) if (held.get(shard) == null) return askHolders(request);
+        if (!holdsAll(request)) return askHolders(request);
         // Most answers of this node's own shards need no timers.
         return held.tryRead(request)
                 .thenCompose(response ->
@@ -107,28 +106,35 @@ public final class ShardQueries {
     }
 
     private CompletionStage<Map<Integer, MqttShardPage>> askHolders(ReadMqttShardsRequest request) {
-        return retrying(() -> attempt(request), SteadyTime.millis());
+        return retries.run(request.getShardsMap().keySet(), () -> attempt(request));
     }
 
     /** Completes when this node has loaded the common shard. Fails after the timeout. */
     public CompletionStage<Shard> common() {
-        return retrying(() -> CompletableFuture.completedFuture(held.require(Shards.COMMON)), SteadyTime.millis());
+        return retries.run(Set.of(Shards.COMMON), () -> CompletableFuture.completedFuture(held.require(Shards.COMMON)));
     }
 
     public void close() {
-        isClosed = true;
+        retries.close();
     }
 
-    private <T> CompletionStage<T> retrying(Supplier<CompletionStage<T>> attempt, long beganMillis) {
-        return CompletableFuture.completedFuture(attempt)
-                .thenCompose(Supplier::get)
-                .exceptionallyCompose(failure -> {
-                    long elapsedMillis = SteadyTime.millis() - beganMillis;
-                    if (isClosed || elapsedMillis >= timeoutMillis) return CompletableFuture.failedFuture(failure);
-                    long backoffMillis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_MILLIS_MIN + elapsedMillis / 4);
-                    return Stages.after(Duration.ofMillis(backoffMillis), executor)
-                            .thenCompose(paused -> retrying(attempt, beganMillis));
-                });
+    private boolean holdsAll(ReadMqttShardsRequest request) {
+        for (int shard : request.getShardsMap().keySet()) if (held.get(shard) == null) return false;
+        return true;
+    }
+
+    /** Gives no pages if a shard is not loaded. A failure would make the caller repeat its call through gRPC. */
+    private CompletionStage<ReadMqttShardsResponse> answerShortCall(ReadMqttShardsRequest request) {
+        return holdsAll(request)
+                ? held.read(request)
+                : CompletableFuture.completedFuture(ReadMqttShardsResponse.getDefaultInstance());
+    }
+
+    /** Asks for nothing. It ends on the executor, because all queries that have waited for it begin there. */
+    private CompletionStage<?> probe(Set<Integer> shards) {
+        ReadMqttShardsRequest.Builder request = ReadMqttShardsRequest.newBuilder();
+        for (int shard : shards) request.putShards(shard, 0);
+        return attempt(request.build()).whenCompleteAsync((pages, failure) -> {}, executor);
     }
 
     private CompletionStage<Map<Integer, MqttShardPage>> attempt(ReadMqttShardsRequest request) {
@@ -155,7 +161,14 @@ public final class ShardQueries {
                 same -> peers.of(holder).readShards(same);
         boolean isLikelyLarge =
                 request.hasRetainedTopic() || !request.getAfter().isEmpty();
-        return isLikelyLarge ? grpc.apply(request) : shortCalls.read(holder, request, grpc);
+        if (isLikelyLarge) return grpc.apply(request);
+        return shortCalls.read(holder, request, grpc).thenApply(response -> {
+            if (response.getPagesCount() > 0) return response;
+            throw Status.UNAVAILABLE
+                    .withDescription(
+                            "node " + holder.id() + " is loading a shard of MQTT's sessions and retained messages")
+                    .asRuntimeException();
+        });
     }
 
     /** By shard: the node to ask, unless it is this one. */

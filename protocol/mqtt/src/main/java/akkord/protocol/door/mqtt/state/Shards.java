@@ -39,6 +39,15 @@ public final class Shards {
     }
 
     /**
+     * Returns the time until the client's shard has its next turn to store sessions. Each shard has one turn in a period, at the same
+     * time on all nodes, so that its checkpoints share their batches.
+     */
+    public static long nanosUntilTurn(String clientId, long periodNanos, long epochNanos) {
+        if (periodNanos == 0) return 0;
+        return periodNanos - Math.floorMod(epochNanos - periodNanos / COUNT * of(clientId), periodNanos);
+    }
+
+    /**
      * Returns the node of each shard; nothing if no node serves. Only the shards of a node that does not serve move, and a new node with
      * the highest id takes shards from the others without moving any between them.
      */

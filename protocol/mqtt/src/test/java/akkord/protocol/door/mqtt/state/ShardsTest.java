@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -29,5 +30,25 @@ class ShardsTest {
 
         assertThat(four).allMatch(node -> Collections.frequency(after.values(), node) == 3);
         assertThat(Maps.difference(BEFORE, after).entriesDiffering()).hasSize(3);
+    }
+
+    @Test
+    void theSessionsOfAShardShareOneTurnWithinEachPeriod() {
+        long period = 1_000_000_000;
+        long start = 1_800_000_000L * period;
+        Map<Long, Integer> shardByTurn = new HashMap<>();
+        for (int client = 0; client < 1000; client++) {
+            String clientId = "device-" + client;
+            long now = start + client * 7_777_777L;
+            long wait = Shards.nanosUntilTurn(clientId, period, now);
+
+            assertThat(wait).isBetween(1L, period);
+            assertThat(Shards.nanosUntilTurn(clientId, period, now + wait)).isEqualTo(period);
+            assertThat(shardByTurn.computeIfAbsent((now + wait) % period, first -> Shards.of(clientId)))
+                    .isEqualTo(Shards.of(clientId));
+        }
+
+        assertThat(shardByTurn).hasSize(Shards.COUNT);
+        assertThat(Shards.nanosUntilTurn("device", 0, start)).isZero();
     }
 }
