@@ -24,6 +24,7 @@ class QueryRetriesTest {
 
     private final Queue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueMillis));
     private final Set<Integer> loaded = new HashSet<>();
+    private final Set<Integer> frozen = new HashSet<>();
     private final List<Set<Integer>> calls = new ArrayList<>();
     private long nowMillis;
 
@@ -57,6 +58,7 @@ class QueryRetriesTest {
     void aQueryWaitsOnlyForItsOwnShards() {
         CompletableFuture<String> both = query(1, 2);
         CompletableFuture<String> one = query(2);
+        frozen.add(1);
         loaded.add(2);
         runUntil(100);
 
@@ -107,6 +109,7 @@ class QueryRetriesTest {
 
     private CompletionStage<String> call(Set<Integer> shards) {
         calls.add(shards);
+        if (shards.stream().anyMatch(frozen::contains)) return new CompletableFuture<>();
         return loaded.containsAll(shards)
                 ? completedFuture(shards.toString())
                 : failedFuture(new IllegalStateException("loading " + shards));
