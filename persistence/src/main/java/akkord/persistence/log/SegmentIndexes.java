@@ -42,10 +42,8 @@ final class SegmentIndexes {
         this.files = files;
         this.baseOffset = batches.baseOffset();
         this.intervalBytes = intervalBytes;
-        this.offsets =
-                IndexFile.open(files, LogFiles.beside(batches.path(), LogFiles.INDEX_SUFFIX), OFFSET_ENTRY_BYTES);
-        this.times =
-                IndexFile.open(files, LogFiles.beside(batches.path(), LogFiles.TIME_INDEX_SUFFIX), TIME_ENTRY_BYTES);
+        this.offsets = IndexFile.open(files, batches.path(), LogFiles.INDEX_SUFFIX, OFFSET_ENTRY_BYTES);
+        this.times = IndexFile.open(files, batches.path(), LogFiles.TIME_INDEX_SUFFIX, TIME_ENTRY_BYTES);
     }
 
     // Adding
@@ -231,8 +229,8 @@ final class SegmentIndexes {
             LogFiles.LOG.warn(
                     "building the indexes of {} again: they are missing or do not fit the log", batches.path());
             delete();
-            offsets = IndexFile.open(files, offsets.path(), OFFSET_ENTRY_BYTES);
-            times = IndexFile.open(files, times.path(), TIME_ENTRY_BYTES);
+            offsets = IndexFile.open(files, batches.path(), LogFiles.INDEX_SUFFIX, OFFSET_ENTRY_BYTES);
+            times = IndexFile.open(files, batches.path(), LogFiles.TIME_INDEX_SUFFIX, TIME_ENTRY_BYTES);
             bytesSinceEntry = 0;
             lastTimeEntry = Long.MIN_VALUE;
             maxTimestamp = -1;

@@ -1,8 +1,6 @@
 package akkord.protocol.metrics;
 
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The traffic counters of one topic's replicas on this node. Thread-safe. */
@@ -26,11 +24,10 @@ public final class TopicTraffic {
         FAILED_FETCHES
     }
 
-    private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
+    /** By ordinal. An element is null until its first use, since most topics need only a few. */
+    private final AtomicReferenceArray<LongAdder> counts = new AtomicReferenceArray<>(Count.values().length);
 
-    TopicTraffic() {
-        for (Count count : Count.values()) counts.put(count, new LongAdder());
-    }
+    TopicTraffic() {}
 
     public void add(Count count, long more) {
         adder(count).add(more);
@@ -43,14 +40,16 @@ public final class TopicTraffic {
     }
 
     public long get(Count count) {
-        return adder(count).sum();
+        LongAdder adder = counts.get(count.ordinal());
+        return adder == null ? 0 : adder.sum();
     }
 
     void addAll(TopicTraffic other) {
-        other.counts.forEach((count, adder) -> add(count, adder.sum()));
+        for (Count count : Count.values()) add(count, other.get(count));
     }
 
     private LongAdder adder(Count count) {
-        return Objects.requireNonNull(counts.get(count));
+        if (counts.get(count.ordinal()) == null) counts.compareAndSet(count.ordinal(), null, new LongAdder());
+        return counts.get(count.ordinal());
     }
 }

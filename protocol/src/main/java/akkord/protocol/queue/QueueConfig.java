@@ -9,6 +9,8 @@ import akkord.protocol.order.OrderBy;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +37,9 @@ public record QueueConfig(String name, QueueOptions options) {
     public static final String HOST_ARGUMENT = "vhost";
 
     private static final int TEXT_CHARS_MAX = 8_192;
+
+    /** Most queues have equal options. */
+    private static final Interner<QueueOptions> SHARED_OPTIONS = Interners.newWeakInterner();
 
     private static final String ARGUMENT = "argument.";
     private static final String AUTO_DELETE = "auto-delete";
@@ -158,7 +163,8 @@ public record QueueConfig(String name, QueueOptions options) {
                         .orElseThrow(() -> new IllegalArgumentException("there is no option " + key))
                         .set(options, value);
         });
-        return new QueueConfig(name, options.arguments(arguments).build());
+        return new QueueConfig(
+                name, SHARED_OPTIONS.intern(options.arguments(arguments).build()));
     }
 
     private void check(String topic) {

@@ -14,7 +14,7 @@ final class ReadableBytes {
     /** Larger than any minimum that a fetch waits for. */
     static final long UNKNOWN = Long.MAX_VALUE;
 
-    /** Both have one element until the first write, since most replicas of a large node are idle. */
+    /** Both grow with the writes, since most replicas of a large node are idle. */
     private long[] endOffsets = new long[1];
 
     private long[] bytesBelow = new long[1];
@@ -30,9 +30,9 @@ final class ReadableBytes {
     }
 
     void wrote(long endOffset, long bytes) {
-        if (endOffsets.length < WRITES) {
-            endOffsets = Arrays.copyOf(endOffsets, WRITES);
-            bytesBelow = Arrays.copyOf(bytesBelow, WRITES);
+        if (newest + 1 == endOffsets.length && endOffsets.length < WRITES) {
+            endOffsets = Arrays.copyOf(endOffsets, 2 * endOffsets.length);
+            bytesBelow = Arrays.copyOf(bytesBelow, endOffsets.length);
         }
         long below = bytesBelow[newest] + bytes;
         newest = (newest + 1) % WRITES;

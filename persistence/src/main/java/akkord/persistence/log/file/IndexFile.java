@@ -24,7 +24,8 @@ public final class IndexFile {
     private static final int BLOCK_ENTRIES = 512;
 
     private final FileCache files;
-    private final Path path;
+    private final Path segment;
+    private final String suffix;
     private final int entryBytes;
     private volatile State state;
 
@@ -38,20 +39,22 @@ public final class IndexFile {
         }
     }
 
-    private IndexFile(FileCache files, Path path, int entryBytes, int fileEntries) {
+    private IndexFile(FileCache files, Path segment, String suffix, int entryBytes, int fileEntries) {
         this.files = files;
-        this.path = path;
+        this.segment = segment;
+        this.suffix = suffix;
         this.entryBytes = entryBytes;
         this.state = new State(fileEntries, null, 0);
     }
 
     /** An index whose file is looked at when it is first needed. */
-    public static IndexFile open(FileCache files, Path path, int entryBytes) {
-        return new IndexFile(files, path, entryBytes, -1);
+    public static IndexFile open(FileCache files, Path segment, String suffix, int entryBytes) {
+        return new IndexFile(files, segment, suffix, entryBytes, -1);
     }
 
+    /** Not kept, because a node can have hundreds of thousands of indexes, and most are idle. */
     public Path path() {
-        return path;
+        return LogFiles.beside(segment, suffix);
     }
 
     public int entries() throws IOException {
@@ -69,11 +72,11 @@ public final class IndexFile {
 
     private ByteBuffer read(int first, int count) throws IOException {
         ByteBuffer entries = ByteBuffer.allocate(count * entryBytes);
-        try (FileCache.Handle file = files.acquire(path)) {
+        try (FileCache.Handle file = files.acquire(path())) {
             long position = (long) first * entryBytes;
             while (entries.hasRemaining()) {
                 int read = file.channel().read(entries, position + entries.position());
-                if (read < 0) throw new IndexCutException(path);
+                if (read < 0) throw new IndexCutException(path());
             }
         }
         return entries.flip();
@@ -122,7 +125,7 @@ public final class IndexFile {
             try {
                 flush();
             } catch (IOException full) {
-                LogFiles.LOG.debug("an entry of the index {} is left out", path, full);
+                LogFiles.LOG.debug("an entry of the index {} is left out", path(), full);
                 return;
             }
             now = state;
@@ -142,7 +145,7 @@ public final class IndexFile {
         if (tail == null || now.tailEntries == 0) return;
         ByteBuffer bytes = tail.slice(0, now.tailEntries * entryBytes);
         create();
-        try (FileCache.Handle file = files.acquire(path)) {
+        try (FileCache.Handle file = files.acquire(path())) {
             long position = (long) now.fileEntries * entryBytes;
             while (bytes.hasRemaining()) position += file.channel().write(bytes, position);
         }
@@ -154,13 +157,14 @@ public final class IndexFile {
         flush();
         State now = loaded();
         if (entries >= now.fileEntries) return;
-        try (FileCache.Handle file = files.acquire(path)) {
+        try (FileCache.Handle file = files.acquire(path())) {
             file.channel().truncate((long) entries * entryBytes);
         }
         state = new State(entries, null, 0);
     }
 
     public void delete() throws IOException {
+        Path path = path();
         files.forget(path);
         Files.deleteIfExists(path);
     }
@@ -176,13 +180,14 @@ public final class IndexFile {
 
     private int entriesOnDisk() throws IOException {
         try {
-            return (int) Math.min(Files.size(path) / entryBytes, Integer.MAX_VALUE);
+            return (int) Math.min(Files.size(path()) / entryBytes, Integer.MAX_VALUE);
         } catch (NoSuchFileException none) {
             return 0;
         }
     }
 
     private void create() throws IOException {
+        Path path = path();
         if (!Files.exists(path))
             FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                     .close();

@@ -19,7 +19,7 @@ class IndexFileTest {
     @ValueSource(ints = {1, 128, 129, 512, 513, 641, 3_000})
     void aSearchFindsEachEntryInTheFileAndInTheBuffer(int entries) throws IOException {
         FileCache files = new FileCache(4);
-        IndexFile index = IndexFile.open(files, folder.resolve("index"), 8);
+        IndexFile index = IndexFile.open(files, folder.resolve("0.log"), LogFiles.INDEX_SUFFIX, 8);
         for (int number = 0; number < entries; number++) index.append(10L * number, number);
 
         assertThat(index.last(entry -> entry.getInt(0) < 0)).isNull();

@@ -27,7 +27,9 @@ final class CallQueue {
     /** Unsent response bytes, without file regions. */
     private final UnsentAnswers.Share unsent;
 
-    private final ArrayDeque<Call> underWay = new ArrayDeque<>();
+    /** Starts small, because most connections send one request at a time. */
+    private final ArrayDeque<Call> underWay = new ArrayDeque<>(1);
+
     private long requestBytesUnderWay;
     private long requestElementsUnderWay;
     private long elementBytesUnderWay;

@@ -77,21 +77,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         this.listed = new ListedClient(entry, reason -> giveUp());
         this.login = login;
         this.settings = settings;
-        this.mute = new Mute(channel, this::scheduleDrain);
+        Runnable drainSoon = this::scheduleDrain;
+        this.mute = new Mute(channel, drainSoon);
         this.liveness = new Liveness(settings);
-        this.room = memory.partialRequests().share(this::scheduleDrain);
-        this.held = new ConnectionMemory(services.memory(), room, this::scheduleDrain, this::evict);
+        this.room = memory.partialRequests().share(drainSoon);
+        this.held = new ConnectionMemory(services.memory(), room, drainSoon, this::evict);
         this.services = services;
         this.channel = channel;
         this.frames = new FrameReader(allocator, channel.alloc(), settings.requestBytesMax(), this);
         this.calls = new CallQueue(
-                settings,
-                services.counters(),
-                memory.unsentAnswers(),
-                channel,
-                liveness,
-                this::scheduleDrain,
-                this::hangUp);
+                settings, services.counters(), memory.unsentAnswers(), channel, liveness, drainSoon, this::hangUp);
     }
 
     /** Whether another request may be taken now. */

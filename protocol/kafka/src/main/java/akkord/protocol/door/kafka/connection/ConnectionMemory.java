@@ -41,11 +41,21 @@ final class ConnectionMemory {
     private final MemoryBudget budget;
     private final PartialRequests.Share partial;
     private final Runnable scheduleDrain;
-    private final MemoryAccount receiving;
-    private final MemoryAccount inFlight;
-    private final MemoryAccount decoded;
-    /** Holds nothing for long: its place in the queue is the connection's turn to read more of a large request. */
-    private final MemoryAccount turn;
+    private final Runnable onEvicted;
+
+    /** @param turn holds nothing for long: its place in the queue is the connection's turn to read more of a large request */
+    private record Accounts(
+            MemoryAccount receiving, MemoryAccount inFlight, MemoryAccount decoded, MemoryAccount turn) {
+        void close() {
+            turn.close();
+            receiving.close();
+            inFlight.close();
+            decoded.close();
+        }
+    }
+
+    /** Null until the first count, which a connection with only small requests never needs. */
+    private @Nullable Accounts accounts;
 
     /** A request that waits for the memory of its elements. Only its bytes are kept meanwhile. */
     private record WaitingRequest(ByteBuf frame, MemoryAccount account, CompletableFuture<Long> granted) {}
@@ -61,16 +71,30 @@ final class ConnectionMemory {
     private boolean isPaused;
     private boolean isOfNode;
     private boolean mediumRequestWaits;
+    private boolean isClosed;
 
     /** @param scheduleDrain and {@code onEvicted} may be run by any thread */
     ConnectionMemory(MemoryBudget budget, PartialRequests.Share partial, Runnable scheduleDrain, Runnable onEvicted) {
         this.budget = budget;
         this.partial = partial;
         this.scheduleDrain = scheduleDrain;
-        receiving = budget.open(Pool.KAFKA_RECEIVING);
-        inFlight = budget.open(Pool.KAFKA_IN_FLIGHT, onEvicted);
-        decoded = budget.open(Pool.KAFKA_DECODED, onEvicted);
-        turn = budget.open(Pool.KAFKA_IN_FLIGHT);
+        this.onEvicted = onEvicted;
+    }
+
+    private Accounts accounts() {
+        if (accounts == null) {
+            accounts = new Accounts(
+                    budget.open(Pool.KAFKA_RECEIVING),
+                    budget.open(Pool.KAFKA_IN_FLIGHT, onEvicted),
+                    budget.open(Pool.KAFKA_DECODED, onEvicted),
+                    budget.open(Pool.KAFKA_IN_FLIGHT));
+            if (isClosed) accounts.close();
+        }
+        return accounts;
+    }
+
+    private void countReceiving(long bytes) {
+        if (bytes != 0) accounts().receiving.add(bytes);
     }
 
     void servesNode() {
@@ -82,7 +106,7 @@ final class ConnectionMemory {
         boolean isExempt = isOfNode && receivingBytes + bytes <= NODE_REQUEST_BYTES_MAX;
         if (!isExempt && !(hasTurn(bytes) && partial.take(bytes))) return false;
         receivingBytes += bytes;
-        receiving.add(bytes);
+        countReceiving(bytes);
         return true;
     }
 
@@ -94,7 +118,7 @@ final class ConnectionMemory {
             return !mediumRequestWaits;
         }
         receivingBytes += bytes;
-        receiving.add(bytes);
+        countReceiving(bytes);
         return true;
     }
 
@@ -102,7 +126,7 @@ final class ConnectionMemory {
     private boolean hasTurn(int bytes) {
         if (nextTurn == null) {
             if (budget.available(Pool.KAFKA_IN_FLIGHT) >= bytes) return true;
-            nextTurn = turn.reserve(bytes);
+            nextTurn = accounts().turn.reserve(bytes);
             nextTurn.thenRun(scheduleDrain);
         }
         return endTurn();
@@ -112,13 +136,13 @@ final class ConnectionMemory {
     boolean endTurn() {
         if (nextTurn == null || !nextTurn.isDone()) return false;
         nextTurn = null;
-        turn.set(0);
+        accounts().turn.set(0);
         return true;
     }
 
     void requestComplete() {
         partial.giveBack();
-        receiving.release(receivingBytes);
+        countReceiving(-receivingBytes);
         receivingBytes = 0;
     }
 
@@ -148,7 +172,7 @@ final class ConnectionMemory {
         if (request == null || !request.granted.isDone()) return null;
         waiting = null;
         decodedBytes += request.granted.join();
-        decoded.set(decodedBytes);
+        accounts().decoded.set(decodedBytes);
         request.account.close();
         return request.frame;
     }
@@ -162,6 +186,8 @@ final class ConnectionMemory {
         long direct = calls.heldBytes() / STEP_BYTES * STEP_BYTES + (waiting == null ? 0 : waiting.frame.capacity());
         long heap = (calls.size() * CALL_BYTES + calls.heldElementBytes()) / HEAP_STEP_BYTES * HEAP_STEP_BYTES;
         if ((direct | heap | inFlightBytes | decodedBytes) == 0) return;
+        MemoryAccount inFlight = accounts().inFlight;
+        MemoryAccount decoded = accounts().decoded;
         if (direct != inFlightBytes) inFlight.set(direct);
         if (heap != decodedBytes) decoded.set(heap);
         inFlightBytes = direct;
@@ -189,7 +215,7 @@ final class ConnectionMemory {
     /** Counts the buffer of the requests that have been read and wait to be decoded. */
     void countUnread(long bytes) {
         long counted = bytes / STEP_BYTES * STEP_BYTES;
-        receiving.add(counted - unreadBytes);
+        countReceiving(counted - unreadBytes);
         unreadBytes = counted;
     }
 
@@ -204,9 +230,7 @@ final class ConnectionMemory {
             waiting.frame.release();
             waiting = null;
         }
-        turn.close();
-        receiving.close();
-        inFlight.close();
-        decoded.close();
+        isClosed = true;
+        if (accounts != null) accounts.close();
     }
 }
