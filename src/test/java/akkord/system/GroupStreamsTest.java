@@ -342,13 +342,16 @@ class GroupStreamsTest {
             for (int transaction = 0; transaction < 12; transaction++) {
                 producer.beginTransaction();
                 for (int i = 0; i < 500; i++) producer.send(new ProducerRecord<>("states", "key", "update"));
+                producer.flush();
                 producer.commitTransaction();
             }
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("states", "key", "job"));
+            producer.flush();
             producer.commitTransaction();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("states", "other", "job"));
+            producer.flush();
             producer.commitTransaction();
         }
         try (KafkaConsumer<byte[], byte[]> reader = consumer("watchers")) {

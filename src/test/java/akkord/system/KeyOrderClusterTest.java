@@ -314,6 +314,7 @@ class KeyOrderClusterTest {
                 if (number % 3 == 0) plain.send(record("compacted", "filler", key, FILLER + " ".repeat(30_000)));
                 plain.send(record("compacted", value, key, "compacted" + value));
             });
+            transactional.flush();
             transactional.commitTransaction();
             session.commit();
         }

@@ -77,6 +77,7 @@ final class LevelThreeData {
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(ACCOUNTS, "ada", "ada 1"));
             producer.send(new ProducerRecord<>(ACCOUNTS, "bo", "bo 1"));
+            producer.flush();
             producer.commitTransaction();
 
             producer.beginTransaction();
@@ -93,6 +94,7 @@ final class LevelThreeData {
 
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(ACCOUNTS, "cy", "cy 1"));
+            producer.flush();
             producer.commitTransaction();
 
             producer.beginTransaction();
@@ -148,6 +150,7 @@ final class LevelThreeData {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(TRANSFERS, "after the upgrade"));
+            producer.flush();
             producer.commitTransaction();
         }
         Eventually.holds("the commit is visible", PATIENCE, () -> cluster.values(TRANSFERS)

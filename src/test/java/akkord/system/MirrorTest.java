@@ -450,6 +450,7 @@ class MirrorTest {
             producer.abortTransaction();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("lagging-marker", "hot", "committed"));
+            producer.flush();
             producer.commitTransaction();
         }
         try (KafkaProducer<String, String> producer = source.producer(Map.of())) {

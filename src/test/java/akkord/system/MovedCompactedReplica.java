@@ -102,6 +102,7 @@ final class MovedCompactedReplica {
             transactional.abortTransaction();
             transactional.beginTransaction();
             send(transactional, "next", "committed");
+            transactional.flush();
             transactional.commitTransaction();
             delete(plain, "deleted", nodes[1]);
         }

@@ -88,6 +88,7 @@ class StoreRestoreTest {
                 for (int number = 0; number < 5; number++) {
                     producer.beginTransaction();
                     producer.send(new ProducerRecord<>("ledger", "credit"));
+                    producer.flush();
                     producer.commitTransaction();
                 }
             }
@@ -218,6 +219,7 @@ class StoreRestoreTest {
                 bank.beginTransaction();
                 if (number >= 0) bank.send(new ProducerRecord<>("ledger", 0, "credit", ""));
                 bank.send(new ProducerRecord<>("ledger", 1, number < 0 ? "fee" : "debit", ""));
+                bank.flush();
                 bank.commitTransaction();
                 if (number != 4 && number != 19) continue;
                 // The markers must be in the segment that the fillers close.

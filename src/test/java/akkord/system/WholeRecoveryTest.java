@@ -179,6 +179,7 @@ class WholeRecoveryTest {
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(topic, 0, "key", "debit"));
             producer.send(new ProducerRecord<>(topic, 1, "key", "credit"));
+            producer.flush();
             producer.commitTransaction();
         }
     }

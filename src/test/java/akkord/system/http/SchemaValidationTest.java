@@ -142,6 +142,7 @@ class SchemaValidationTest {
             producer.abortTransaction();
             producer.beginTransaction();
             producer.send(record("in-transaction", framed(id, "04 00")));
+            producer.flush();
             producer.commitTransaction();
         }
         Akkord.Outcome refused =

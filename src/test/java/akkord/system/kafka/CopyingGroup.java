@@ -56,6 +56,7 @@ final class CopyingGroup {
             assertThat(copied).isEqualTo(RECORDS);
             second.beginTransaction();
             second.send(new ProducerRecord<>(in, "one more"));
+            second.flush();
             second.commitTransaction();
         }
         assertThat(readCommitted()).hasSize(RECORDS).doesNotHaveDuplicates();

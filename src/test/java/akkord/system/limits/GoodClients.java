@@ -58,6 +58,8 @@ final class GoodClients {
             producer.initTransactions();
             producer.beginTransaction();
             var sent = producer.send(new ProducerRecord<>(TOPIC, "1"));
+            // Without it, the client can send the commit first (docs/limits.md#transactions).
+            producer.flush();
             producer.commitTransaction();
             assertThat(sent.get().hasOffset()).isTrue();
         }

@@ -444,6 +444,7 @@ class DurableQueuesTest {
             producer.abortTransaction();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("mixed", "committed"));
+            producer.flush();
             producer.commitTransaction();
         }
         try (var consumer =

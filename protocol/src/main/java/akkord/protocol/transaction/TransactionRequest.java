@@ -53,6 +53,20 @@ public sealed interface TransactionRequest {
     /** As {@link AddPartitions}, of a consumer group whose offsets are committed with the transaction. */
     record AddGroup(long producerId, short epoch, String group, boolean onlyCheck) implements TransactionRequest {}
 
-    /** @param bumpsEpoch whether the producer continues in a new epoch, which the reply contains (KIP-890) */
-    record End(long producerId, short epoch, boolean commits, boolean bumpsEpoch) implements TransactionRequest {}
+    /**
+     * @param bumpsEpoch whether the producer continues in a new epoch, which the reply contains (KIP-890)
+     * @param refusesEmpty whether a transaction without partitions and groups is an error, because the producer believes it has written
+     */
+    record End(
+            long producerId,
+            short epoch,
+            boolean commits,
+            boolean bumpsEpoch,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refusesEmpty)
+            implements TransactionRequest {
+
+        public End(long producerId, short epoch, boolean commits, boolean bumpsEpoch) {
+            this(producerId, epoch, commits, bumpsEpoch, false);
+        }
+    }
 }

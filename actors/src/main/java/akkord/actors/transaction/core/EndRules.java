@@ -32,6 +32,7 @@ final class EndRules {
             return request.bumpsEpoch()
                     ? endInNewEpoch(request.commits(), now)
                     : decide(request.commits(), by.epoch(), by, now);
+        if (request.refusesEmpty()) return refuse(refusals.nothingToEnd(request.commits(), state().phase()));
         if (request.bumpsEpoch()) return endNothing(request.commits(), now);
         return state().hasEnded(request.commits())
                 ? Attempt.done(ended(by))

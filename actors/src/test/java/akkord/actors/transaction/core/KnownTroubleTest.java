@@ -289,6 +289,16 @@ class KnownTroubleTest {
         assertThat(hand.markers).isEmpty();
     }
 
+    @Test
+    void aCommitThatHasOvertakenItsRecordsIsRefused() {
+        hand.init();
+        assertThat(hand.commitUnlessEmpty(7, 0)).isEqualTo("INVALID_TXN_STATE");
+        hand.join(7, 0, 1);
+        assertThat(hand.commitUnlessEmpty(7, 0)).isEqualTo("7/1");
+        assertThat(hand.commitUnlessEmpty(7, 0)).as("a retry").isEqualTo("7/1");
+        assertThat(hand.commitUnlessEmpty(7, 1)).as("the next transaction").isEqualTo("INVALID_TXN_STATE");
+    }
+
     /** flink-connector-kafka#321. */
     @Test
     void aCommitSaidTwiceIsDone() {

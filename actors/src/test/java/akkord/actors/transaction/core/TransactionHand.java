@@ -132,6 +132,10 @@ final class TransactionHand {
         return end(new End(id, (short) epoch, true, true));
     }
 
+    String commitUnlessEmpty(long id, int epoch) {
+        return end(new End(id, (short) epoch, true, true, true));
+    }
+
     String abortAndBump(long id, int epoch) {
         return end(new End(id, (short) epoch, false, true));
     }

@@ -92,6 +92,11 @@ public final class Call {
         return clientId;
     }
 
+    /** The software's name and version from the connection's ApiVersions request, or empty. Event loop only. */
+    public String clientLibrary() {
+        return connection.listed().library();
+    }
+
     /** The request's sender. */
     public Caller caller() {
         return caller;

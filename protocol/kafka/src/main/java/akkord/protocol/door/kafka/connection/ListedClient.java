@@ -60,6 +60,10 @@ final class ListedClient {
         return body instanceof StreamsGroupHeartbeatRequestData streams ? streams.groupId() : null;
     }
 
+    String library() {
+        return library;
+    }
+
     void remove() {
         entry.end();
     }

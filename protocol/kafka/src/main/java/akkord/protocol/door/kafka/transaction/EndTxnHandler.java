@@ -18,6 +18,12 @@ final class EndTxnHandler implements RequestHandler<EndTxnRequestData> {
     /** The first version whose clients continue with the producer id and epoch in the response (KIP-890). */
     private static final int BUMPS_FROM = 5;
 
+    /**
+     * This client commits an empty transaction without a request. If its commit finds nothing, it has overtaken the records, which the
+     * client then never sends (decision 18).
+     */
+    private static final String JAVA_CLIENT = "apache-kafka-java ";
+
     private final TransactionContext context;
 
     EndTxnHandler(TransactionContext context) {
@@ -30,8 +36,11 @@ final class EndTxnHandler implements RequestHandler<EndTxnRequestData> {
             refuse(call, Errors.INVALID_REQUEST);
             return;
         }
+        boolean bumpsEpoch = call.version() >= BUMPS_FROM;
+        boolean refusesEmpty =
+                bumpsEpoch && request.committed() && call.clientLibrary().startsWith(JAVA_CLIENT);
         TransactionRequest.End end = new TransactionRequest.End(
-                request.producerId(), request.producerEpoch(), request.committed(), call.version() >= BUMPS_FROM);
+                request.producerId(), request.producerEpoch(), request.committed(), bumpsEpoch, refusesEmpty);
         context.transactions()
                 .onThisNode()
                 .<Ended>ask(request.transactionalId(), replyTo -> new TransactionCommand.End(end, replyTo))

@@ -25,6 +25,8 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitio
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -175,6 +177,26 @@ class TransactionRequestsTest {
         assertThat(ended.producerEpoch()).isEqualTo((short) (version < 5 ? -1 : 0));
         assertThat(((TransactionCommand.End) coordinators.asked.get(0).command()).request())
                 .isEqualTo(new TransactionRequest.End(PRODUCER, EPOCH, commits, version >= 5));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "apache-kafka-java, 5, true, true",
+        "apache-kafka-java, 5, false, false",
+        "apache-kafka-java, 4, true, false",
+        "kgo, 5, true, false"
+    })
+    void onlyTheJavaClientsCommitMustFindATransaction(
+            String library, int version, boolean commits, boolean refusesEmpty) {
+        var versions =
+                new ApiVersionsRequestData().setClientSoftwareName(library).setClientSoftwareVersion("4.4.0");
+        ask(ApiKeys.API_VERSIONS, 3, versions, new ApiVersionsResponseData());
+        coordinators.answer = command -> new TransactionReply.Ended(null, PRODUCER, EPOCH);
+        end(version, commits);
+        assertThat(((TransactionCommand.End) coordinators.asked.get(0).command())
+                        .request()
+                        .refusesEmpty())
+                .isEqualTo(refusesEmpty);
     }
 
     @ParameterizedTest
