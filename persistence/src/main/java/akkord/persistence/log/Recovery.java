@@ -223,7 +223,10 @@ final class Recovery {
                     fault(segments, index, (int) walk.position(), fault);
                     return false;
                 }
-                if (walk.position() == segment.size()) return true;
+                if (walk.position() == segment.size()) {
+                    if (index < segments.size() - 1) segment.indexes().tryFlush();
+                    return true;
+                }
                 segment.indexes().add(walk);
                 segment.aborted().add(walk.aborted());
                 // The epoch starts at the previous batch's end, since its first batches may have been compacted away.

@@ -111,6 +111,15 @@ final class SegmentIndexes {
         }
     }
 
+    /** As {@link #flush}, for entries that no roll or checkpoint may write. A failure costs only another rebuild after the next start. */
+    void tryFlush() {
+        try {
+            flush();
+        } catch (IOException full) {
+            LogFiles.LOG.debug("cannot write the indexes of {}", batches.path(), full);
+        }
+    }
+
     // Looking up
 
     /** The position of the batch that holds {@code offset}, or of an earlier one. */
@@ -235,7 +244,7 @@ final class SegmentIndexes {
             lastTimeEntry = Long.MIN_VALUE;
             maxTimestamp = -1;
             addBatches(0, position);
-            addTimeEntry();
+            tryFlush();
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -296,6 +297,27 @@ class LogDamageTest {
         }
         after(data -> Files.delete(data.resolve(SEGMENT + ".index")), f -> assertThat(f.readAll())
                 .isEqualTo(200));
+    }
+
+    @Test
+    void theIndexesOfAClosedSegmentAreWrittenWhenTheyAreRecoveredOrRebuilt() throws IOException {
+        image = folder.resolve("rolled-image");
+        try (LogFixture f =
+                new LogFixture(folder.resolve("rolled"), Map.of("segment.bytes", "1048576"), TestForce.NONE)) {
+            f.append(5_000);
+            LogFixture.copy(f.data, image);
+        }
+        Path stopped = folder.resolve("rolled");
+        for (Path data : List.of(image, stopped)) {
+            Path times = data.resolve(SEGMENT + ".timeindex");
+            byte[] whole = Files.readAllBytes(times);
+            assertThat(whole).isNotEmpty();
+            Files.delete(times);
+            try (LogFixture f = new LogFixture(data, Map.of(), TestForce.NONE)) {
+                assertThat(f.log.reader().maxTimestamp(Long.MAX_VALUE)).isPresent();
+            }
+            assertThat(times).as(data.toString()).hasBinaryContent(whole);
+        }
     }
 
     /** The latest time stands in the middle: only the time index knows it, the walk of recovery begins behind it. */

@@ -20,7 +20,7 @@ final class EndTxnHandler implements RequestHandler<EndTxnRequestData> {
 
     /**
      * This client commits an empty transaction without a request. If its commit finds nothing, it has overtaken the records, which the
-     * client then never sends (decision 18).
+     * client then drops, or sends in its next transaction (decision 18).
      */
     private static final String JAVA_CLIENT = "apache-kafka-java ";
 
