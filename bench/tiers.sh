@@ -75,6 +75,7 @@ restore() {
   AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} $store -Dakkord.store.check-interval=1s" start_broker akkord
   TIER_SEGMENT_MIB=8 tier_topic stored true
   KAFKA_RECORDS=440000 send_and_upload stored >/dev/null
+  sleep 5 # a restore finds only the segments of the last manifest, which follows an upload within seconds
   end TERM "$NODE"
   for ((round = 1; round <= ROUNDS; round++)); do
     # shellcheck disable=SC2086 # options are words

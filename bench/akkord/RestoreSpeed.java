@@ -33,6 +33,7 @@ public final class RestoreSpeed {
             ObjectStore store = args.length == 0 ? plain : slowed(plain, args);
             StoreRestore restore = new StoreRestore(store, THREADS);
             StoredTopics.Topic topic = restore.list("").get(0);
+            int segments = countSegments(plain, topic.folder());
             for (String way : List.of("copies", "unverified", "verified")) {
                 long begin = System.nanoTime();
                 List<Future<Object>> tasks = way.equals("copies")
@@ -40,12 +41,20 @@ public final class RestoreSpeed {
                         : partitions.invokeAll(restores(restore, topic, way.equals("verified")));
                 for (Future<Object> task : tasks) task.get();
                 System.out.printf(Locale.ROOT, "%s %.1f%n", way, (System.nanoTime() - begin) / 1e9);
+                int copied = countSegments(plain, "copy/");
+                if (copied != segments) throw new IllegalStateException(way + ": " + copied + " of " + segments + " segments were copied");
                 plain.list("copy/", plain::delete);
             }
         } finally {
             THREADS.shutdown();
             partitions.shutdown();
         }
+    }
+
+    private static int countSegments(ObjectStore store, String folder) throws Exception {
+        List<String> keys = new ArrayList<>();
+        store.list(folder, keys::add);
+        return (int) keys.stream().filter(key -> key.endsWith(".log")).count();
     }
 
     private static List<Callable<Object>> copies(ObjectStore store, StoredTopics.Topic topic) throws Exception {
