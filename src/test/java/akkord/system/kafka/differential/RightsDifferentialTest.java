@@ -85,6 +85,8 @@ class RightsDifferentialTest {
             case DELETE_TOPICS -> samples.with(Map.of("topicName", "absent", "TimeoutMs", 30_000));
             case OFFSET_COMMIT, OFFSET_DELETE -> samples.with(Map.of("groupId", "committers", "MemberId", ""));
             case ALTER_SHARE_GROUP_OFFSETS, DELETE_SHARE_GROUP_OFFSETS -> samples.with(Map.of("groupId", "sharers"));
+            // No members: their topics count only from an assignment at the broker's own time (see RightsTest).
+            case SHARE_GROUP_DESCRIBE -> samples.with(Map.of("groupId", "sharers"));
             case SYNC_GROUP -> samples.with(Map.of("ProtocolType", "consumer", "ProtocolName", "range"));
             default -> samples;
         };
