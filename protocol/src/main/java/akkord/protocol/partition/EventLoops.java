@@ -2,6 +2,7 @@ package akkord.protocol.partition;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +38,17 @@ public final class EventLoops {
     }
 
     /**
-     * Returns an executor for tasks that do not block. A task from an optional door's loop stays on that loop, and any other goes to the pool.
-     * The loops of the Kafka port take none, because replication would wait for them.
+     * Returns an executor for tasks that do not block. A task from an optional door's loop stays on that loop. The loops of the Kafka port
+     * take none, because replication would wait for them: their tasks go to the door's loop that has used the executor last, which is
+     * cheaper to wake than a thread of the pool. Any other task goes to the pool.
      */
     public static Executor ofDoorOr(Executor pool) {
-        return task -> execute(OF_DOOR.get(), pool, task);
+        AtomicReference<@Nullable Executor> last = new AtomicReference<>();
+        return task -> {
+            Executor own = OF_DOOR.get();
+            if (own != null && !own.equals(last.get())) last.set(own);
+            execute(own == null && HERE.get() != null ? last.get() : own, pool, task);
+        };
     }
 
     /** Returns an executor for the loop whose thread this is now. The pool stands in on any other thread, and once that loop has stopped. */

@@ -19,7 +19,6 @@ public final class WriteLine<W> {
     private final Deque<List<W>> halves = new ArrayDeque<>(0);
     private final Deque<Sized<W>> waiting = new ArrayDeque<>();
     private long waitingBytes;
-    private int expectedWrites;
 
     /** @param batchBytesMax a larger write is a batch of its own */
     public WriteLine(long batchBytesMax) {
@@ -29,17 +28,11 @@ public final class WriteLine<W> {
     public void add(W write, long bytes) {
         waiting.add(new Sized<>(write, bytes));
         waitingBytes += bytes;
-        if (expectedWrites > 0) expectedWrites--;
     }
 
-    /** Notes how many writes are being acknowledged. Their senders are likely to write again at once. */
-    public void expect(int writes) {
-        expectedWrites = writes;
-    }
-
-    /** Whether expected writes are missing, and the next batch has room for them. */
-    public boolean expectsMore() {
-        return expectedWrites > 0 && halves.isEmpty() && waitingBytes < batchBytesMax;
+    /** Whether a further write could join the next batch. */
+    public boolean hasRoom() {
+        return halves.isEmpty() && waitingBytes < batchBytesMax;
     }
 
     /** Takes the next batch, once the last one has its result. It is empty if nothing waits. */

@@ -5,7 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FencingToken;
+import akkord.protocol.partition.EventLoops;
 import akkord.protocol.producer.WriteLine;
+import akkord.protocol.producer.WriteRounds;
 import akkord.protocol.time.Stages;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the records of all connections of a node. Each partition has one batch under way, which keeps the order; the writes that
  * arrive meanwhile share the next one. A refused record fails only its own write. The callers check rights, and bound and count
- * what waits. This is the shell around one {@link WriteLine} for each busy partition. Any thread.
+ * what waits. This is the shell around one {@link WriteLine} for each busy partition, and the topics' {@link WriteRounds}. Any thread.
  *
  * @param <S> what the gate needs to know about a write's sender
  */
@@ -59,9 +62,9 @@ public final class Appender<S> {
             return 0;
         }
 
-        /** Returns a timer that bounds the next batch's wait for the senders of a stored batch, or null for no wait (decision 121). */
-        default @Nullable CompletableFuture<Void> linger(TopicPartition partition, long batchNanos) {
-            return null;
+        /** What the topic's batches wait for while they are slow. */
+        default Linger linger(String topic) {
+            return Linger.NEVER;
         }
 
         /** The {@link Fence} of an admitted batch, which can only fail as a whole. */
@@ -81,6 +84,22 @@ public final class Appender<S> {
         FAIL_WAITING
     }
 
+    /** See decision 121. */
+    public enum Linger {
+        NEVER,
+        /** For the topic's other batches. */
+        FOR_BATCHES,
+        /** For those, and then for the next writes of their senders. */
+        FOR_SENDERS
+    }
+
+    /** Measures batches, and ends their waits. */
+    interface Clock {
+        long nanos();
+
+        void after(long nanos, Runnable task);
+    }
+
     public record Write<S>(S sender, List<LogRecord> records, Callback callback) {
 
         public void fail(Throwable why) {
@@ -93,14 +112,31 @@ public final class Appender<S> {
     private final long batchBytesMax;
     private final AfterFailure afterFailure;
     private final Executor executor;
+    private final Clock clock;
 
     /** A line is used only inside the map's compute methods, which lock it. */
     private final Map<TopicPartition, WriteLine<Write<S>>> lines = new ConcurrentHashMap<>();
 
-    /** The timers of the lines that wait for more writes. */
-    private final Map<TopicPartition, CompletableFuture<Void>> lingering = new ConcurrentHashMap<>();
+    /** Only topics whose batches linger now have rounds. They are locked as the lines are, after a line. */
+    private final Map<String, WriteRounds<TopicPartition>> rounds = new ConcurrentHashMap<>();
 
     public Appender(Store store, Gate<S> gate, long batchBytesMax, AfterFailure afterFailure, Executor executor) {
+        this(store, gate, batchBytesMax, afterFailure, executor, new Clock() {
+            @Override
+            public long nanos() {
+                return System.nanoTime();
+            }
+
+            @Override
+            public void after(long nanos, Runnable task) {
+                CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, EventLoops.hereOr(executor))
+                        .execute(task);
+            }
+        });
+    }
+
+    Appender(Store store, Gate<S> gate, long batchBytesMax, AfterFailure afterFailure, Executor executor, Clock clock) {
+        this.clock = clock;
         this.store = store;
         this.gate = gate;
         this.batchBytesMax = batchBytesMax;
@@ -114,9 +150,10 @@ public final class Appender<S> {
         lines.compute(partition, (same, busy) -> {
             WriteLine<Write<S>> line = busy == null ? new WriteLine<>(batchBytesMax) : busy;
             line.add(new Write<>(sender, records, callback), bytes);
+            boolean hasRounds =
+                    withRounds(partition.topic(), own -> own.arrived(partition, busy == null, line.hasRoom()));
             // On another thread, so that the caller's next writes can join the batch.
-            if (busy == null || (!line.expectsMore() && lingering.remove(partition) != null))
-                executor.execute(() -> writeNext(partition));
+            if (busy == null && !hasRounds) executor.execute(() -> writeNext(partition));
             return line;
         });
     }
@@ -128,9 +165,13 @@ public final class Appender<S> {
 
     private void writeNext(TopicPartition partition) {
         List<Write<S>> batch = new ArrayList<>();
-        lines.compute(partition, (same, line) -> batch.addAll(line.next()) ? line : null);
+        lines.compute(partition, (same, line) -> {
+            if (batch.addAll(line.next())) return line;
+            withRounds(partition.topic(), own -> own.skipped(partition));
+            return null;
+        });
         if (batch.isEmpty()) return;
-        long startNanos = System.nanoTime();
+        long startNanos = clock.nanos();
         completedFuture(batch).thenCompose(all -> gate.admit(partition, all)).whenComplete((admitted, failure) -> {
             if (failure == null) write(partition, admitted, startNanos);
             else executor.execute(() -> finish(partition, batch, -1, failure, startNanos));
@@ -159,8 +200,9 @@ public final class Appender<S> {
             long firstOffset,
             @Nullable Throwable failure,
             long startNanos) {
-        CompletableFuture<Void> timer = failure == null ? gate.linger(partition, System.nanoTime() - startNanos) : null;
-        if (timer != null) withLine(partition, line -> line.expect(batch.size()));
+        long batchNanos = failure == null ? clock.nanos() - startNanos : 0;
+        Linger linger = WriteRounds.isSlow(batchNanos) ? gate.linger(partition.topic()) : Linger.NEVER;
+        if (linger != Linger.NEVER) beginRounds(partition, linger == Linger.FOR_SENDERS ? batch.size() : 0);
         try {
             long end = firstOffset;
             for (Write<S> write : failure == null ? batch : failed(partition, batch, failure)) {
@@ -169,20 +211,40 @@ public final class Appender<S> {
                         firstOffset < 0 ? -1 : end - 1, failure == null ? null : Stages.cause(failure));
             }
         } finally {
-            if (timer == null) writeNext(partition);
-            else linger(partition, timer);
+            if (!endInRounds(partition, batchNanos)) writeNext(partition);
         }
     }
 
-    /** Delays the next batch until the expected writes have arrived, the batch is full, or the timer fires. */
-    private void linger(TopicPartition partition, CompletableFuture<Void> timer) {
-        withLine(partition, line -> {
-            if (line.expectsMore()) lingering.put(partition, timer);
-            else executor.execute(() -> writeNext(partition));
+    private void beginRounds(TopicPartition partition, int expectedWrites) {
+        String topic = partition.topic();
+        rounds.compute(topic, (same, busy) -> {
+            WriteRounds<TopicPartition> own = busy == null ? new WriteRounds<>(new RoundEffects(topic)) : busy;
+            own.ending(partition, expectedWrites);
+            return own;
         });
-        timer.thenRun(() -> {
-            if (lingering.remove(partition, timer)) writeNext(partition);
+    }
+
+    /** False if the topic has no rounds, and the caller must start the next batch. */
+    private boolean endInRounds(TopicPartition partition, long batchNanos) {
+        if (!rounds.containsKey(partition.topic())) return false;
+        boolean[] hasRounds = {false};
+        withLine(
+                partition,
+                line -> hasRounds[0] =
+                        withRounds(partition.topic(), own -> own.ended(partition, batchNanos, line.hasRoom())));
+        return hasRounds[0];
+    }
+
+    /** Returns whether the topic had rounds. */
+    private boolean withRounds(String topic, Consumer<WriteRounds<TopicPartition>> event) {
+        if (!rounds.containsKey(topic)) return false;
+        boolean[] hadRounds = {false};
+        rounds.computeIfPresent(topic, (same, own) -> {
+            hadRounds[0] = true;
+            event.accept(own);
+            return own.isIdle() ? null : own;
         });
+        return hadRounds[0];
     }
 
     private void withLine(TopicPartition partition, Consumer<WriteLine<Write<S>>> action) {
@@ -198,5 +260,24 @@ public final class Appender<S> {
         List<Write<S>> failed = new ArrayList<>();
         withLine(partition, line -> failed.addAll(refusesRecord ? line.refused(batch) : line.abandon(batch)));
         return failed;
+    }
+
+    private final class RoundEffects implements WriteRounds.Effects<TopicPartition> {
+        private final String topic;
+
+        RoundEffects(String topic) {
+            this.topic = topic;
+        }
+
+        /** In one task, so that the batches can share their requests. */
+        @Override
+        public void leave(List<TopicPartition> partitions) {
+            executor.execute(() -> partitions.forEach(Appender.this::writeNext));
+        }
+
+        @Override
+        public void startTimer(long nanos, Object round) {
+            clock.after(nanos, () -> withRounds(topic, own -> own.timedOut(round)));
+        }
     }
 }

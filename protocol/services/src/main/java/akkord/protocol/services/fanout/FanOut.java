@@ -74,6 +74,8 @@ public final class FanOut implements AutoCloseable {
     private final Map<String, List<Feed>> feeds = new HashMap<>();
 
     private volatile boolean isClosed;
+    private volatile boolean isInBackground;
+    private volatile boolean hasSubscribers;
     private volatile boolean passesTransactions;
     private volatile List<Feed> allFeeds = List.of();
     private final AtomicInteger checksUntilSearch = new AtomicInteger(CHECKS_PER_SEARCH);
@@ -92,6 +94,11 @@ public final class FanOut implements AutoCloseable {
     /** Lets subscribers read on past a transaction that stays open. Their positions and records may then name {@link PartitionLanes}. */
     public void passOpenTransactions() {
         passesTransactions = true;
+    }
+
+    /** Lets records come late, as they may without subscribers, unless a {@link #sync} waits for them (decision 123). */
+    public void readInBackground() {
+        isInBackground = true;
     }
 
     private void check(int checksMax) {
@@ -309,17 +316,26 @@ public final class FanOut implements AutoCloseable {
         List<Runnable> ready;
         List<Scan> scans;
         boolean isLookupDue;
+        boolean hasFirstSubscriber;
         synchronized (dispatcher) {
             result = change.apply(dispatcher);
             ready = dispatcher.takeReady();
             scans = dispatcher.takeScans(context.settings().scansMax() - openScans);
             openScans += scans.size();
             isLookupDue = dispatcher.takeLookup();
+            hasFirstSubscriber = !hasSubscribers && dispatcher.inboxes() > 0;
+            if (hasFirstSubscriber) hasSubscribers = true;
+            else if (hasSubscribers && dispatcher.inboxes() == 0) hasSubscribers = false;
         }
+        if (hasFirstSubscriber) context.system().executionContext().execute(this::hurry);
         if (isLookupDue) context.system().executionContext().execute(this::lookUpEnds);
         ready.forEach(Runnable::run);
         for (Scan scan : scans) context.system().executionContext().execute(() -> scan(scan));
         return result;
+    }
+
+    private void hurry() {
+        for (Feed feed : allFeeds) feed.follower().hurry();
     }
 
     private void lookUpEnds() {
@@ -440,6 +456,11 @@ public final class FanOut implements AutoCloseable {
             run(rules -> {
                 if (kind != RecordKind.RECORD_KIND_ALL || !rules.isSplit(topic)) change.accept(rules);
             });
+        }
+
+        @Override
+        public boolean mayGather() {
+            return isInBackground || !hasSubscribers;
         }
 
         @Override

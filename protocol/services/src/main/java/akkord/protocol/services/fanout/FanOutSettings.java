@@ -9,6 +9,7 @@ record FanOutSettings(
         long inboxBytesMax,
         int fetchBytes,
         int scansMax,
+        Duration gatherTime,
         Duration checkInterval,
         Duration orderWaitMax,
         Duration retryAfter) {
@@ -19,6 +20,7 @@ record FanOutSettings(
                 reader.getBytes("inbox-size-max"),
                 Math.toIntExact(reader.getBytes("fetch-size")),
                 reader.getInt("scans-max"),
+                reader.getDuration("gather-time"),
                 reader.getDuration("check-interval"),
                 reader.getDuration("order-wait-max"),
                 reader.getDuration("retry-after"));

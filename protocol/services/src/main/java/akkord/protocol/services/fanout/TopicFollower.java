@@ -37,7 +37,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -54,9 +56,17 @@ public final class TopicFollower implements AutoCloseable {
     /** Called under the follower's lock, so it must not block or call the follower. */
     public interface Listener extends FollowerCore.Listener {
 
-        /** The first listener's pace applies to the partitions that this node leads. */
+        /** The first listener's pace applies to all listeners. */
         default TailPace pace() {
             return TailPace.PROMPT;
+        }
+
+        /**
+         * Whether records that follow each other closely may come together, and late. They do so only if all listeners allow it, and
+         * no sync waits. Any thread, without the follower's lock.
+         */
+        default boolean mayGather() {
+            return false;
         }
     }
 
@@ -71,7 +81,7 @@ public final class TopicFollower implements AutoCloseable {
     private final RecordKind kind;
     private volatile boolean hasOpenTransaction;
     private final IntPredicate isFollowed;
-    private final List<Listener> listeners = new ArrayList<>();
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final FollowerCore<CompletableFuture<Void>> core;
 
     private @Nullable Cancellable checks;
@@ -89,6 +99,7 @@ public final class TopicFollower implements AutoCloseable {
     private @Nullable TopicImage followed;
 
     private @Nullable CompletableFuture<Void> nextSync;
+    private final AtomicInteger openSyncs = new AtomicInteger();
     private boolean isSyncing;
     private boolean hasLoggedFailure;
     private boolean isClosed;
@@ -106,6 +117,7 @@ public final class TopicFollower implements AutoCloseable {
     synchronized void add(Listener listener) {
         listeners.add(listener);
         core.describeTo(listener);
+        hurry();
         if (checks != null) return;
         pace = listener.pace();
         checks = context.atEachCheck(() -> run(this::checkLeaders));
@@ -127,8 +139,7 @@ public final class TopicFollower implements AutoCloseable {
         CompletableFuture<Void> round;
         synchronized (this) {
             if (hasAllRecords()) return CompletableFuture.completedFuture(null);
-            tails.forEach(Tail::hurry);
-            if (nextSync == null) nextSync = new CompletableFuture<>();
+            if (nextSync == null) nextSync = newSync();
             round = nextSync;
             if (isSyncing) return round;
             isSyncing = true;
@@ -136,6 +147,23 @@ public final class TopicFollower implements AutoCloseable {
         }
         askForEnds(round);
         return round;
+    }
+
+    private CompletableFuture<Void> newSync() {
+        if (openSyncs.getAndIncrement() == 0) hurry();
+        CompletableFuture<Void> sync = new CompletableFuture<>();
+        sync.whenComplete((done, failure) -> openSyncs.decrementAndGet());
+        return sync;
+    }
+
+    /** Passes on the records that are being gathered. */
+    synchronized void hurry() {
+        tails.forEach(Tail::hurry);
+    }
+
+    private long gatherNanos() {
+        for (Listener listener : listeners) if (!listener.mayGather()) return 0;
+        return openSyncs.get() == 0 ? context.settings().gatherTime().toNanos() : 0;
     }
 
     @Override
@@ -337,6 +365,8 @@ public final class TopicFollower implements AutoCloseable {
             FetchRequest terms = request.build();
             TopicId topic = Objects.requireNonNull(core.topic());
             boolean isNarrow = offsets.size() <= REMOTE_TAILS_MAX;
+            // A stream does not gather, and its records would wait for their predecessors in the other partitions.
+            Tail.Gathering gathering = isNarrow ? TopicFollower.this::gatherNanos : Tail.Gathering.NONE;
             offsets.forEach((partition, offset) -> {
                 PartitionFetch from = TopicCalls.from(partition, TopicCalls.at(offset));
                 FetchRequest one = terms.toBuilder().addPartitions(from).build();
@@ -344,8 +374,10 @@ public final class TopicFollower implements AutoCloseable {
                 Consumer<Throwable> onFailure =
                         failure -> whileCurrent.execute(() -> refused(List.of(partition), failure));
                 Tail tail = null;
-                if (context.fetch().leads(partition)) tail = context.fetch().tail(one, pace, reader, onFailure);
-                else if (isNarrow) tail = context.fetch().remoteTails().follow(topic, one, pace, reader, onFailure);
+                if (context.fetch().leads(partition))
+                    tail = context.fetch().tail(one, pace, gathering, reader, onFailure);
+                else if (isNarrow)
+                    tail = context.fetch().remoteTails().follow(topic, one, pace, gathering, reader, onFailure);
                 if (tail == null) request.addPartitions(from);
                 else tails.add(tail);
             });

@@ -40,6 +40,7 @@ final class FetchReads {
     private final FetchSettings settings;
     final PartitionReader reader;
     final Executor files;
+    private final Executor loops;
     private final FetchBytes bytes;
     private final ReadTurns turns;
 
@@ -48,13 +49,14 @@ final class FetchReads {
         this.settings = settings;
         this.reader = new PartitionReader(leaders, settings.batchDecompressedBytesMax());
         this.files = system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher"));
+        this.loops = EventLoops.ofDoorOr(files);
         this.bytes = new FetchBytes(settings.inFlightBytesMax(), settings.bytesLeast(), NodeMemory.of(system), pool);
         this.turns = new ReadTurns(settings.streamsReadingMax());
     }
 
     /** Returns the executor on which a reader inside the node gets new records. */
     Executor executor(TailPace pace) {
-        return pace == TailPace.PROMPT ? EventLoops.ofDoorOr(files) : files;
+        return pace == TailPace.PROMPT ? loops : files;
     }
 
     int bytesMax(FetchRequest request) {

@@ -4,12 +4,10 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.partition.FetchWait;
-import akkord.protocol.services.common.TailPace;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -20,12 +18,12 @@ final class LocalTail implements Tail {
 
     private static final int NEW_BYTES_MAX = 256 << 10;
     private static final long GATHERED_BYTES = 16 << 10;
-    static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final FetchReads reads;
     private final FetchRequest request;
     private final int bytesMax;
-    private final TailPace pace;
+    private final Tail.Gathering gathering;
+    private volatile boolean isGathering;
 
     private final FetchWait wait;
     private final Consumer<PartitionRecords> reader;
@@ -35,13 +33,13 @@ final class LocalTail implements Tail {
     LocalTail(
             FetchReads reads,
             FetchRequest request,
-            TailPace pace,
+            Tail.Gathering gathering,
             Executor executor,
             Consumer<PartitionRecords> reader,
             Consumer<Throwable> onFailure) {
         this.reads = reads;
         this.request = request;
-        this.pace = pace;
+        this.gathering = gathering;
         this.reader = reader;
         this.onFailure = onFailure;
         bytesMax = reads.bytesMax(request);
@@ -63,7 +61,7 @@ final class LocalTail implements Tail {
 
     @Override
     public void hurry() {
-        if (pace != TailPace.GATHERED) return;
+        if (!isGathering) return;
         wait.found();
         wait.wake();
     }
@@ -115,26 +113,29 @@ final class LocalTail implements Tail {
         if (wait.isOver()) return;
         FetchPosition next = read.next().answered();
         if (read.isFull()) readBacklog(next);
-        else await(next, on, pace == TailPace.GATHERED && read.records() != null);
+        else await(next, on, read.records() == null ? 0 : gathering.nanos());
     }
 
-    private void await(FetchPosition next, PartitionRead.WaitOn on, boolean gathers) {
+    private void await(FetchPosition next, PartitionRead.WaitOn on, long gatherNanos) {
+        boolean gathers = gatherNanos > 0;
+        isGathering = gathers;
         wait.forMore(
                 gathers ? GATHERED_BYTES : 1,
                 more -> {
-                    if (gathers) reads.after(GATHER_NANOS, more::complete);
+                    if (gathers) reads.after(gatherNanos, more::complete);
                     if (on.remoteRead() != null) more.awaitRemote(on.remoteRead());
                     next.isolation().await(more, on.partition(), on.seen());
                 },
                 () -> readNew(next));
+        // A call of hurry may have come before the wait.
+        if (gathers && gathering.nanos() == 0) hurry();
     }
 
     private void reportFailure(CompletionStage<Void> step) {
-        step.exceptionallyAsync(
-                failure -> {
-                    onFailure.accept(failure);
-                    return null;
-                },
-                reads.files);
+        // Not exceptionallyAsync, which wakes a thread after a success too.
+        step.exceptionally(failure -> {
+            reads.files.execute(() -> onFailure.accept(failure));
+            return null;
+        });
     }
 }

@@ -98,8 +98,12 @@ public final class RemoteFetch implements Fetch {
 
     /** Follows the request's one partition, which this node {@link #leads}, until an error. No callback runs inside this call. */
     public Tail tail(
-            FetchRequest request, TailPace pace, Consumer<PartitionRecords> reader, Consumer<Throwable> onFailure) {
-        LocalTail tail = new LocalTail(here.reads, request, pace, here.reads.executor(pace), reader, onFailure);
+            FetchRequest request,
+            TailPace pace,
+            Tail.Gathering gathering,
+            Consumer<PartitionRecords> reader,
+            Consumer<Throwable> onFailure) {
+        LocalTail tail = new LocalTail(here.reads, request, gathering, here.reads.executor(pace), reader, onFailure);
         tail.begin();
         return tail;
     }

@@ -88,11 +88,12 @@ public final class RemoteTails {
             TopicId topic,
             FetchRequest request,
             TailPace pace,
+            Tail.Gathering gathering,
             Consumer<PartitionRecords> reader,
             Consumer<Throwable> onFailure) {
         NodeImage leader = callableLeader(partition(request));
         if (leader == null) return null;
-        RemoteTail tail = new RemoteTail(leader, topic, request, pace, reader, onFailure);
+        RemoteTail tail = new RemoteTail(leader, topic, request, pace, gathering, reader, onFailure);
         reads.files.execute(() -> tail.ask(request.getPartitions(0).getStart().getOffset()));
         return tail;
     }
@@ -119,7 +120,12 @@ public final class RemoteTails {
         try {
             led.partition(partition, TopicId.parse(request.getTopicId()));
             LocalTail tail = new LocalTail(
-                    reads, request.getFetch(), TailPace.PROMPT, EventLoops.hereOr(reads.files), next::complete, refuse);
+                    reads,
+                    request.getFetch(),
+                    Tail.Gathering.NONE,
+                    EventLoops.hereOr(reads.files),
+                    next::complete,
+                    refuse);
             next.whenComplete((records, cancelled) -> tail.close());
             tail.beginHere();
         } catch (RefusedException refused) {
@@ -133,13 +139,12 @@ public final class RemoteTails {
         private final NodeImage leader;
         private final String topicId;
         private final FetchRequest terms;
-        private final TailPace pace;
+        private final Tail.Gathering gathering;
         private final Executor executor;
         private final Consumer<PartitionRecords> reader;
         private final Consumer<Throwable> onFailure;
         private final CompletableFuture<Boolean> replaced;
         private final AtomicBoolean isClosed = new AtomicBoolean();
-        private volatile boolean isHurried;
         private volatile @Nullable CompletableFuture<?> call;
         private volatile @Nullable CompletableFuture<Void> pause;
 
@@ -148,10 +153,11 @@ public final class RemoteTails {
                 TopicId topic,
                 FetchRequest request,
                 TailPace pace,
+                Tail.Gathering gathering,
                 Consumer<PartitionRecords> reader,
                 Consumer<Throwable> onFailure) {
             this.leader = leader;
-            this.pace = pace;
+            this.gathering = gathering;
             this.reader = reader;
             this.onFailure = onFailure;
             topicId = topic.toString();
@@ -169,8 +175,6 @@ public final class RemoteTails {
 
         @Override
         public void hurry() {
-            if (pace != TailPace.GATHERED) return;
-            isHurried = true;
             CompletableFuture<Void> paused = pause;
             if (paused != null) paused.complete(null);
         }
@@ -196,7 +200,6 @@ public final class RemoteTails {
 
         void ask(long offset) {
             if (isClosed.get()) return;
-            isHurried = false;
             FetchRequest.Builder fetch = terms.toBuilder();
             fetch.getPartitionsBuilder(0).getStartBuilder().setOffset(offset);
             NextRecordsRequest request = NextRecordsRequest.newBuilder()
@@ -231,14 +234,16 @@ public final class RemoteTails {
             reader.accept(read);
             if (read.hasError()) return;
             long next = read.getNextOffset();
-            if (pace != TailPace.GATHERED || next < read.getLastStableOffset()) {
+            long gatherNanos = gathering.nanos();
+            if (gatherNanos == 0 || next < read.getLastStableOffset()) {
                 ask(next);
                 return;
             }
             CompletableFuture<Void> paused = new CompletableFuture<>();
             pause = paused;
-            if (isHurried) paused.complete(null);
-            else reads.after(LocalTail.GATHER_NANOS, () -> paused.complete(null));
+            // A call of hurry may have come before the pause.
+            if (gathering.nanos() == 0) paused.complete(null);
+            else reads.after(gatherNanos, () -> paused.complete(null));
             paused.thenRun(() -> ask(next));
         }
     }

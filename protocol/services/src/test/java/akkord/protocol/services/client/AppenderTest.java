@@ -24,7 +24,6 @@ class AppenderTest {
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final Queue<CompletableFuture<Void>> timers = new ArrayDeque<>();
     private final List<String> log = new ArrayList<>();
     private final List<List<String>> batches = new ArrayList<>();
     private final List<String> results = new ArrayList<>();
@@ -95,77 +94,6 @@ class AppenderTest {
 
         assertThat(results).containsExactly("barred POLICY_VIOLATION", "unchecked NOT_COORDINATOR", "a at 0");
         assertThat(batches).containsExactly(List.of("a"));
-    }
-
-    @Test
-    void aLingeringBatchLeavesWhenAsManyWritesHaveComeAsWereAcknowledged() {
-        Appender<String> appender = lingeringAfter(1 << 20, "a", "b");
-        append(appender, "a2");
-        runTasks();
-        assertThat(batches).hasSize(1);
-
-        append(appender, "b2");
-        runTasks();
-        assertThat(batches).containsExactly(List.of("a", "b"), List.of("waiting", "a2", "b2"));
-    }
-
-    @Test
-    void theTimerEndsTheWaitForSendersThatDoNotReturn() {
-        lingeringAfter(1 << 20, "a", "b");
-        timers.remove().complete(null);
-        runTasks();
-
-        assertThat(results).containsExactly("a at 0", "b at 1", "waiting at 2");
-    }
-
-    @Test
-    void aFullBatchDoesNotLinger() {
-        Appender<String> appender = lingeringAfter(1000, "a", "b", "c");
-        String large = "x".repeat(1000);
-        append(appender, large, "lingers again");
-        runTasks();
-
-        assertThat(log).containsExactly("a", "b", "c", "waiting", large);
-    }
-
-    @Test
-    void aLateTimerStartsNoSecondBatch() {
-        Appender<String> appender = lingeringAfter(1 << 20, "a");
-        leader = new CompletableFuture<>();
-        append(appender, "a2");
-        runTasks();
-        append(appender, "b");
-        timers.remove().complete(null);
-        runTasks();
-
-        assertThat(batches).containsExactly(List.of("a"), List.of("waiting", "a2"));
-    }
-
-    /** Stores a batch, during which the write "waiting" arrives. */
-    private Appender<String> lingeringAfter(long batchBytes, String... batch) {
-        Appender.Gate<String> gate = new Appender.Gate<>() {
-            @Override
-            public CompletionStage<List<Appender.Write<String>>> admit(
-                    TopicPartition to, List<Appender.Write<String>> all) {
-                return completedFuture(all);
-            }
-
-            @Override
-            public CompletableFuture<Void> linger(TopicPartition to, long batchNanos) {
-                CompletableFuture<Void> timer = new CompletableFuture<>();
-                timers.add(timer);
-                return timer;
-            }
-        };
-        Appender<String> appender = new Appender<>(
-                (to, records) -> store(records), gate, batchBytes, AfterFailure.FAIL_WAITING, tasks::add);
-        leader = new CompletableFuture<>();
-        append(appender, batch);
-        runTasks();
-        append(appender, "waiting");
-        leader.complete(null);
-        runTasks();
-        return appender;
     }
 
     private Appender<String> appender(long batchBytes, AfterFailure afterFailure) {

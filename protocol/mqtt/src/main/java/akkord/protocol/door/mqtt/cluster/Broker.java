@@ -170,6 +170,7 @@ public final class Broker {
 
         fanOut.passOpenTransactions();
         retainedFanOut.passOpenTransactions();
+        retainedFanOut.readInBackground();
         DispatcherSelector diskThreads = DispatcherSelector.fromConfig("akkord.mqtt-dispatcher");
         Executor disk = system.dispatchers().lookup(diskThreads);
         long expirySecondsMax = settings.session().sessionExpirySecondsMax();

@@ -6,6 +6,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.state.Routes;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.partition.EventLoops;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.client.TopicCalls.Bounds;
@@ -72,6 +73,11 @@ record ClusterView(
     @Override
     public CompletionStage<Map<TopicPartition, Bounds>> askLeaders(Collection<TopicPartition> partitions) {
         return leaders.boundsWithEpochEnds(partitions);
+    }
+
+    @Override
+    public void afterTask(Runnable action) {
+        EventLoops.hereOr(executor).execute(action);
     }
 
     @Override

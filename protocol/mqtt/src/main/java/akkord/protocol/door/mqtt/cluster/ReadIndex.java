@@ -60,6 +60,9 @@ final class ReadIndex {
         /** The bounds and epoch ends of the partitions whose leaders respond. */
         CompletionStage<Map<TopicPartition, Bounds>> askLeaders(Collection<TopicPartition> partitions);
 
+        /** Runs the action after the caller's present task, whose further batches can then join the same round. */
+        void afterTask(Runnable action);
+
         /** Repeats the attempt until it gives true. Fails after a timeout, and never throws. */
         CompletionStage<Void> retry(Supplier<CompletionStage<Boolean>> attempt);
     }
@@ -151,7 +154,7 @@ final class ReadIndex {
             round = nextRounds.computeIfAbsent(topics, first -> new CompletableFuture<>());
             if (!running.add(topics)) return round;
         }
-        startRound(topics);
+        source.afterTask(() -> startRound(topics));
         return round;
     }
 

@@ -16,16 +16,13 @@ import akkord.protocol.partition.EventLoops;
 import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.Appender.Write;
 import akkord.protocol.services.client.CallFailure;
-import akkord.protocol.time.Stages;
 import com.google.common.collect.Lists;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,11 +36,6 @@ final class Writers implements Appender.Gate<Writers.Sender> {
             new Outcome.Unknown("this connection was taken over, or an earlier write of it has failed");
     static final Outcome.Unknown STATE_UNREADABLE =
             new Outcome.Unknown("this node cannot read " + MqttTopics.STATE + " or reach a partition's leader now");
-
-    /** A shorter wait saves too little to be worth a timer. */
-    private static final long LINGER_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
-
-    private static final long LINGER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
      * @param name the MQTT topic whose older values the write must follow, if any
@@ -185,11 +177,9 @@ final class Writers implements Appender.Gate<Writers.Sender> {
     }
 
     @Override
-    public @Nullable CompletableFuture<Void> linger(TopicPartition partition, long batchNanos) {
+    public Appender.Linger linger(String topic) {
         // A session that has stored its state seldom does so again at once.
-        if (partition.topic().equals(MqttTopics.STATE)) return null;
-        long nanos = Math.min(batchNanos / 2, LINGER_NANOS_MAX);
-        return nanos < LINGER_NANOS_MIN ? null : Stages.after(Duration.ofNanos(nanos), executor);
+        return topic.equals(MqttTopics.STATE) ? Appender.Linger.FOR_BATCHES : Appender.Linger.FOR_SENDERS;
     }
 
     @Override

@@ -220,12 +220,11 @@ public final class Shard {
      */
     CompletionStage<Void> load(@Nullable Shard common) {
         List<MqttOffset> position = context.savedPosition().apply(number);
-        stateFollower.complete(follow(TopicName.MQTT_STATE, TailPace.GATHERED, this::applyState));
+        stateFollower.complete(follow(TopicName.MQTT_STATE, true, this::applyState));
         return (common == null
                         ? CompletableFuture.<Void>completedFuture(null)
                         : common.syncSaved().thenRunAsync(() -> adopt(common), context.executor()))
-                .thenRun(() ->
-                        savedFollower.complete(follow(TopicName.MQTT_RETAINED, TailPace.BLOCKING, this::applySaved)))
+                .thenRun(() -> savedFollower.complete(follow(TopicName.MQTT_RETAINED, false, this::applySaved)))
                 .thenCompose(started -> syncSaved())
                 .thenCombineAsync(syncSessions(), (saved, state) -> locked(() -> begin(position)), context.executor())
                 .handle((begun, failure) -> {
@@ -344,7 +343,7 @@ public final class Shard {
         });
     }
 
-    private TopicFollower follow(String topic, TailPace pace, BiConsumer<List<LogRecord>, Long> apply) {
+    private TopicFollower follow(String topic, boolean mayGather, BiConsumer<List<LogRecord>, Long> apply) {
         return context.reader().replay(topic, partition -> partition == number, new TopicFollower.Listener() {
             @Override
             public void read(TopicIdPartition partition, List<LogRecord> records, long nextOffset) {
@@ -353,7 +352,12 @@ public final class Shard {
 
             @Override
             public TailPace pace() {
-                return pace;
+                return TailPace.BLOCKING;
+            }
+
+            @Override
+            public boolean mayGather() {
+                return mayGather;
             }
         });
     }

@@ -492,6 +492,11 @@ class ValueOrderSimulationTest {
         }
 
         @Override
+        public void afterTask(Runnable action) {
+            history.tasks.add(action);
+        }
+
+        @Override
         public CompletionStage<Void> retry(Supplier<CompletionStage<Boolean>> attempt) {
             return attempt.get()
                     .thenCompose(
