@@ -46,6 +46,15 @@ class GatheredReadsTest {
                     returned.disconnect();
                 }
             }
+            for (int node = 1; node <= NODES; node++)
+                for (String topic : TOPICS) {
+                    String first = "first/" + node + "/" + topic;
+                    device.publish(first, "on", 1, true);
+                    try (MqttSocket lamp = connect(node, client("lamp")).subscribe(first, 1)) {
+                        assertThat(lamp.payloads(1)).containsExactly("on");
+                        lamp.disconnect();
+                    }
+                }
             for (int node = 1; node <= NODES; node++) {
                 List<String> retained = publish(device, "retained before node " + node);
                 try (MqttSocket dashboard = connect(node, client("dashboard")).subscribe("lamp/#", 1)) {

@@ -86,6 +86,13 @@ final class RetainedSearch {
         if (page != null && page.getEntriesCount() == 1 && bytes() > KEPT_BYTES_MAX) page = null;
     }
 
+    /** Ends the search if its page shows that no further message matches. */
+    boolean finishIfEmpty() {
+        MqttShardPage own = Objects.requireNonNull(page);
+        if (own.getEntriesCount() == 0 && !own.hasScannedTo() && own.getUnreachedCount() == 0) step();
+        return isDone;
+    }
+
     /** Null if this step has found nothing. */
     @Nullable
     Found step() {

@@ -96,6 +96,9 @@ final class Subscriptions {
     /** The syncs and pages of retained messages that the session waits for. */
     private int retainedSyncs;
 
+    /** Whether the last checkpoint has a search that was not finished. */
+    private boolean hasStoredRetainedDue;
+
     private int storedPositionHash;
     private int leaderCheckMillis = LEADER_CHECK_MILLIS;
     private boolean isSharedTurn;
@@ -137,6 +140,7 @@ final class Subscriptions {
     void store(MqttSession.Builder stored, boolean allowsChanges) {
         Map<TopicIdPartition, EpochOffset> position = byFilter.isEmpty() ? Map.of() : position();
         storedPositionHash = position.hashCode();
+        hasStoredRetainedDue = hasRetainedDue();
         offlineUntil = beyond(offlineUntil, position);
         // The subscriptions of one SUBSCRIBE keep sharing their start.
         IdentityHashMap<Map<TopicIdPartition, EpochOffset>, Map<TopicIdPartition, EpochOffset>> left =
@@ -246,11 +250,10 @@ final class Subscriptions {
     private void finishSubscribe(ClientPacket.Subscribe packet, ServerPacket ack, boolean hasChanged, Runnable done) {
         skipEmptySearches(packet.filters());
         boolean hasShared = hasShared(packet.filters());
-        boolean needsCheckpoint = hasChanged || hasRetainedDue();
         syncRetained(() -> beginSearch(() -> {
             // The node that fills a shared subscription's queue learns of its members from their checkpoints.
             if (hasShared) parts.outbox().sendWhenStored(ack);
-            else if (needsCheckpoint) acknowledge(ack);
+            else if (hasChanged || hasRetainedDue() || hasStoredRetainedDue) acknowledge(ack);
             // The subscriptions are stored, or an earlier SUBACK waits for their checkpoint and holds back this one.
             else parts.outbox().send(ack);
             done.run();
@@ -344,12 +347,16 @@ final class Subscriptions {
         return new RetainedSearch(all);
     }
 
-    /** Reads the first page before SUBACK, so that a few retained messages follow it at once. */
+    /** Reads the first page before SUBACK, so that a few retained messages follow it at once, and an empty search need not be stored. */
     private void beginSearch(Runnable done) {
         if (search != null || retainedDue.isEmpty()) done.run();
         else {
-            search = nextSearch();
-            readPage(search, done);
+            RetainedSearch own = nextSearch();
+            search = own;
+            readPage(own, () -> {
+                if (own.finishIfEmpty()) search = null;
+                done.run();
+            });
         }
     }
 

@@ -9,6 +9,7 @@ import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
 import akkord.protocol.grpc.v1.ReadMqttShardsResponse;
 import akkord.protocol.services.client.EpochOffset;
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,6 +103,10 @@ public final class HeldShards {
 
     /** Answers a query of this or another node. Fails with UNAVAILABLE unless all its shards are loaded. */
     public CompletionStage<ReadMqttShardsResponse> read(ReadMqttShardsRequest in) {
+        if (findsNothing(in))
+            return CompletableFuture.completedFuture(ReadMqttShardsResponse.newBuilder()
+                    .putAllPages(Maps.toMap(in.getShardsMap().keySet(), shard -> MqttShardPage.getDefaultInstance()))
+                    .build());
         return CompletableFuture.completedFuture(in)
                 .thenComposeAsync(this::reachAndAnswer, context.executor())
                 .thenApply(pages ->
@@ -123,6 +128,19 @@ public final class HeldShards {
         boolean mayWait = own == null || own.usesDisk() || shard.isBusy();
         return CompletableFuture.supplyAsync(
                 () -> shard.session(clientId), mayWait ? context.executor() : Runnable::run);
+    }
+
+    /** Whether the query is a search that no retained message can match. Waits neither for a shard's lock nor for the disk. */
+    private boolean findsNothing(ReadMqttShardsRequest in) {
+        if (!in.hasRetainedFilters()) return false;
+        Map<TopicIdPartition, EpochOffset> heads = Offsets.of(in.getHeadsList());
+        for (int number : in.getShardsMap().keySet()) {
+            Shard shard = get(number);
+            if (shard == null || !shard.hasApplied(heads)) return false;
+            for (String filter : in.getRetainedFilters().getFiltersList())
+                if (shard.mayHaveRetained(filter)) return false;
+        }
+        return true;
     }
 
     private CompletionStage<Map<Integer, MqttShardPage>> reachAndAnswer(ReadMqttShardsRequest in) {

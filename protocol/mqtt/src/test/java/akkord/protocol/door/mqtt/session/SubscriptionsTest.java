@@ -10,6 +10,7 @@ import akkord.protocol.door.mqtt.packet.PacketLimits;
 import akkord.protocol.door.mqtt.state.HeapTable;
 import akkord.protocol.door.mqtt.state.RetainedMessage;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
+import akkord.protocol.grpc.v1.MqttSession;
 import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import java.lang.reflect.Method;
@@ -38,6 +39,8 @@ class SubscriptionsTest {
             Reflection.newProxy(Publishing.class, this::answer),
             Reflection.newProxy(Subscribing.class, this::answer),
             () -> {}));
+    private boolean isShardRemote;
+    private Runnable duringSearch = () -> {};
 
     @Test
     void aRepeatedSubscribeWaitsOnlyForTheCheckpointOfTheFirst() {
@@ -70,6 +73,25 @@ class SubscriptionsTest {
         assertWaitsForCheckpoint(LAMP, 0);
     }
 
+    @Test
+    void aSearchThatFindsNothingOnAnotherNodeNeedsNoFurtherCheckpoint() {
+        isShardRemote = true;
+        assertWaitsForCheckpoint(LAMP, 0);
+        subscribe(LAMP, 0);
+
+        assertThat(sent).hasSize(2);
+        assertThat(outbox.isCheckpointDue()).isFalse();
+    }
+
+    @Test
+    void anEmptySearchThatWasStoredAsDueIsStoredAsDone() {
+        isShardRemote = true;
+        assertWaitsForCheckpoint(LAMP, 0);
+        duringSearch = () -> subscriptions.store(MqttSession.newBuilder(), true);
+
+        assertWaitsForCheckpoint(LAMP, 0);
+    }
+
     private void assertWaitsForCheckpoint(Filter filter, int identifier) {
         sent.clear();
         subscribe(filter, identifier);
@@ -93,7 +115,10 @@ class SubscriptionsTest {
         switch (method.getName()) {
             case "send" -> sent.add(arguments[0]);
             case "syncRetained" -> ((Runnable) arguments[0]).run();
-            case "searchRetained" -> ((Consumer<Object>) arguments[2]).accept(retained.read("lamp"));
+            case "searchRetained" -> {
+                duringSearch.run();
+                ((Consumer<Object>) arguments[2]).accept(retained.read("lamp"));
+            }
             case "findEnds" -> ((Consumer<Object>) arguments[0]).accept(Map.of());
             default -> {}
         }
@@ -102,7 +127,7 @@ class SubscriptionsTest {
             case "probe" -> Reflection.newProxy(Subscribing.Probe.class, this::answer);
             case "hasReached" -> true;
             case "retainedEnd" -> 0L;
-            case "withoutRetained" -> retained.mayMatch("lamp") ? List.of() : List.of("lamp");
+            case "withoutRetained" -> isShardRemote || retained.mayMatch("lamp") ? List.of() : List.of("lamp");
             default -> null;
         };
     }
