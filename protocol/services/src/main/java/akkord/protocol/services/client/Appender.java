@@ -62,7 +62,7 @@ public final class Appender<S> {
             return 0;
         }
 
-        /** What the topic's batches wait for while they are slow. */
+        /** Whether and for what a partition delays its next batch after a slow one. */
         default Linger linger(String topic) {
             return Linger.NEVER;
         }
@@ -84,7 +84,7 @@ public final class Appender<S> {
         FAIL_WAITING
     }
 
-    /** See decision 121. */
+    /** What a partition's next batch waits for (decision 121). */
     public enum Linger {
         NEVER,
         /** For the topic's other batches. */
