@@ -6,7 +6,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -28,7 +28,9 @@ public final class LeaderWatch {
     private final MetadataCache metadata;
     private final LocalLeaders leaders;
     private final Executor executor;
-    private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
+    /** By their results, which are cheap to hash. */
+    private final Map<CompletableFuture<Boolean>, Watch> watches = new ConcurrentHashMap<>();
+
     private final AtomicBoolean awaitingImage = new AtomicBoolean();
 
     private record Watch(NodeImage node, List<TopicPartition> partitions, CompletableFuture<Boolean> replaced) {}
@@ -43,8 +45,8 @@ public final class LeaderWatch {
     /** Completes with true when the node leads none of the partitions. The caller completes it with false when its request has ended. */
     public CompletableFuture<Boolean> whenReplaced(NodeImage node, List<TopicPartition> partitions) {
         Watch watch = new Watch(node, partitions, new CompletableFuture<>());
-        watches.add(watch);
-        watch.replaced.whenComplete((replaced, impossible) -> watches.remove(watch));
+        watches.put(watch.replaced, watch);
+        watch.replaced.whenComplete((replaced, impossible) -> watches.remove(watch.replaced));
         awaitImage(metadata.image());
         check(watch);
         return watch.replaced;
@@ -62,7 +64,7 @@ public final class LeaderWatch {
         awaitingImage.set(false);
         if (watches.isEmpty()) return;
         awaitImage(metadata.image());
-        watches.forEach(this::check);
+        watches.values().forEach(this::check);
     }
 
     private void check(Watch watch) {

@@ -108,7 +108,7 @@ public final class HeldShards {
                     .putAllPages(Maps.toMap(in.getShardsMap().keySet(), shard -> MqttShardPage.getDefaultInstance()))
                     .build());
         return CompletableFuture.completedFuture(in)
-                .thenComposeAsync(this::reachAndAnswer, context.executor())
+                .thenComposeAsync(this::reachAndAnswer, isSessionAtHand(in) ? Runnable::run : context.executor())
                 .thenApply(pages ->
                         ReadMqttShardsResponse.newBuilder().putAllPages(pages).build());
     }
@@ -124,10 +124,23 @@ public final class HeldShards {
 
     /** Reads on the caller's thread, unless that would wait for the disk or for a batch of records. */
     CompletionStage<SessionSnapshot> readSession(Shard shard, String clientId) {
-        DiskCache own = cache;
-        boolean mayWait = own == null || own.usesDisk() || shard.isBusy();
         return CompletableFuture.supplyAsync(
-                () -> shard.session(clientId), mayWait ? context.executor() : Runnable::run);
+                () -> shard.session(clientId), mayWait(shard) ? context.executor() : Runnable::run);
+    }
+
+    private boolean mayWait(Shard shard) {
+        DiskCache own = cache;
+        return own == null || own.usesDisk() || shard.isBusy();
+    }
+
+    /** Whether the query is for a session that can be read without waiting. */
+    private boolean isSessionAtHand(ReadMqttShardsRequest in) {
+        if (!in.hasSession() || in.getHeadsCount() > 0) return false;
+        for (int number : in.getShardsMap().keySet()) {
+            Shard shard = get(number);
+            if (shard == null || mayWait(shard) || !shard.hasReadSessionsTo(in.getShardsOrThrow(number))) return false;
+        }
+        return true;
     }
 
     /** Whether the query is a search that no retained message can match. Waits neither for a shard's lock nor for the disk. */
@@ -153,7 +166,7 @@ public final class HeldShards {
                         .thenAccept(unreached::putAll)
                         .toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
-        // Each stage ends on the context's executor, so this one runs there too.
+        // Each stage that has to wait ends on the context's executor, so this one runs there too.
         return reached.thenApply(all -> {
             Supplier<RetainedMessages.Matcher> matcher = Suppliers.memoize(
                     () -> new RetainedMessages.Matcher(in.getRetainedFilters().getFiltersList()));
