@@ -491,6 +491,7 @@ final class NodeStart {
                 modules.context.peers(planes.actors()),
                 planes.tiers().store(),
                 planes.tiers()::holdsClaim,
+                modules.core.backups(),
                 modules.mirrors.unguarded(),
                 modules.sql));
         RecoveryCalls.OfNode.set(planes.actors(), snapshots);

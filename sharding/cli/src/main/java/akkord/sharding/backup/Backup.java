@@ -14,6 +14,7 @@ import akkord.sharding.backup.cluster.ConsistentCut;
 import akkord.sharding.backup.cluster.LeaderReads;
 import akkord.sharding.backup.cluster.NodeClients;
 import akkord.sharding.backup.cluster.NodeHolds;
+import akkord.sharding.backup.cluster.OwnLogs;
 import akkord.sharding.backup.cluster.Retries;
 import akkord.sharding.backup.cluster.TopicSelection;
 import akkord.sharding.client.AkkordClient;
@@ -79,7 +80,7 @@ public final class Backup {
             throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return take(cluster, topics, destination, listener);
+                return take(cluster, OwnLogs.NONE, topics, destination, listener);
             } catch (BackupException failed) {
                 boolean isHoldLost = failed.getCause() instanceof ServerRefusedException refused
                         && refused.code() == Status.Code.FAILED_PRECONDITION;
@@ -92,7 +93,11 @@ public final class Backup {
 
     /** Writes every {@link StateKind} to the destination, and returns the manifest. */
     public static BackupContents take(
-            NodeClients cluster, Set<String> topics, BackupDestination destination, BackupListener listener)
+            NodeClients cluster,
+            OwnLogs own,
+            Set<String> topics,
+            BackupDestination destination,
+            BackupListener listener)
             throws IOException, InterruptedException {
         try (NodeHolds holds = new NodeHolds()) {
             // fail fast on a wrong address, before any retries
@@ -100,7 +105,7 @@ public final class Backup {
             BackupContents moment = new ConsistentCut(cluster, holds).take(topics);
             holds.keepHoldingCompaction();
             BackupContents cut = destination.begin(moment);
-            BatchSource source = new LeaderReads(cluster, holds.backupId(), destination.batchBytesMax());
+            BatchSource source = new LeaderReads(cluster, own, holds.backupId(), destination.batchBytesMax());
             List<BackupTopic> copied = copyAll(
                     source,
                     destination,

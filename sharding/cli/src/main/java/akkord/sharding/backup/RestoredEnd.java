@@ -10,6 +10,7 @@ import akkord.sharding.backup.cluster.BatchSource;
 import akkord.sharding.backup.cluster.LeaderReads;
 import akkord.sharding.backup.cluster.LogEnds;
 import akkord.sharding.backup.cluster.NodeClients;
+import akkord.sharding.backup.cluster.OwnLogs;
 import akkord.sharding.backup.cluster.Retries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ record RestoredEnd(long offset, ByteBuffer lastBatch) {
                             .log())
                     .toList();
         });
-        BatchSource source = new LeaderReads(nodes, "restore", 0);
+        BatchSource source = new LeaderReads(nodes, OwnLogs.NONE, "restore", 0);
         BackupTopic here = BackupTopic.newBuilder().setId(topic.getId()).build();
         List<RestoredEnd> ends = new ArrayList<>();
         for (LedLog log : logs) {

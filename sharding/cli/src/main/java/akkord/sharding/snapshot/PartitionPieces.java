@@ -8,6 +8,7 @@ import akkord.sharding.backup.BackupFiles;
 import akkord.sharding.backup.cluster.BatchSource;
 import akkord.sharding.client.ServerAddress;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -82,7 +83,8 @@ final class PartitionPieces {
             node = read.node();
             offset = RecordBatch.endOffset(read.bytes());
             piece.setEndOffset(offset).setLastBatchCrc32C(checksumOfLast(read.bytes()));
-            unwritten = unwritten.concat(ByteString.copyFrom(read.bytes().duplicate()));
+            unwritten = unwritten.concat(
+                    UnsafeByteOperations.unsafeWrap(read.bytes().duplicate()));
             if (unwritten.size() >= pieceBytes) {
                 write(unwritten, piece);
                 unwritten = ByteString.EMPTY;

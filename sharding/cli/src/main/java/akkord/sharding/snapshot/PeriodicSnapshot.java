@@ -5,6 +5,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.sharding.backup.Backup;
 import akkord.sharding.backup.BackupListener;
 import akkord.sharding.backup.cluster.NodeClients;
+import akkord.sharding.backup.cluster.OwnLogs;
 import akkord.sharding.client.AkkordClient;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.io.IOException;
@@ -38,6 +39,11 @@ public final class PeriodicSnapshot implements AutoCloseable {
 
         /** Returns a new client of a node that runs. */
         AkkordClient connect() throws IOException, InterruptedException;
+
+        /** The logs of this node, if it belongs to the cluster. */
+        default OwnLogs ownLogs() {
+            return OwnLogs.NONE;
+        }
     }
 
     /** @param warnings told once of each new problem */
@@ -102,8 +108,8 @@ public final class PeriodicSnapshot implements AutoCloseable {
         writer.stored().ifPresent(earlier -> takenMillis = earlier.getTakenMs());
         try (AkkordClient node = cluster.connect();
                 NodeClients nodes = new NodeClients(node, node::at)) {
-            takenMillis =
-                    Backup.take(nodes, Set.of(), writer, BackupListener.SILENT).getTakenMs();
+            takenMillis = Backup.take(nodes, cluster.ownLogs(), Set.of(), writer, BackupListener.SILENT)
+                    .getTakenMs();
         }
         topicsLeftOut = writer.leftOut().size();
     }

@@ -2,6 +2,7 @@ package akkord.sharding.node.snapshot;
 
 import akkord.persistence.store.ObjectStore;
 import akkord.protocol.event.ClusterEvents;
+import akkord.protocol.grpc.v1.Backups;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.access.PeerPorts;
@@ -32,6 +33,7 @@ public record SnapshotContext(
         PeerPorts peers,
         @Nullable ObjectStore store,
         Claim claim,
+        Backups backups,
         MirrorsService mirrors,
         SqlServices sql) {
 
@@ -50,7 +52,11 @@ public record SnapshotContext(
 
     /** Returns a new client of this node, with a node's rights. */
     AkkordClient connectToSelf() {
+        return new AkkordClient(ownAddress(), ANSWER_WITHIN, peers::credentials);
+    }
+
+    ServerAddress ownAddress() {
         NodeImage self = Objects.requireNonNull(metadata.image().nodes().get(nodeId), "this node is not registered");
-        return new AkkordClient(new ServerAddress(self.host(), self.grpcPort()), ANSWER_WITHIN, peers::credentials);
+        return new ServerAddress(self.host(), self.grpcPort());
     }
 }

@@ -4,6 +4,7 @@ import akkord.persistence.store.ObjectStore;
 import akkord.protocol.config.TieredTopics;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.sharding.backup.cluster.OwnLogs;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.snapshot.PeriodicSnapshot;
 import akkord.sharding.snapshot.SnapshotStorage;
@@ -67,5 +68,10 @@ final class StoreSnapshot implements PeriodicSnapshot.Cluster {
     @Override
     public AkkordClient connect() {
         return context.connectToSelf();
+    }
+
+    @Override
+    public OwnLogs ownLogs() {
+        return OwnLogs.of(context.ownAddress(), context.backups()::readBatches);
     }
 }

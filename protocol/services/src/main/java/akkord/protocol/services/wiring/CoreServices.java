@@ -103,6 +103,7 @@ public final class CoreServices implements ServiceModule {
     private final QueueModule queues;
     private final GroupsService groups;
     private final MonitorService monitor;
+    private final Backups backups;
 
     public CoreServices(ServiceParts parts, QueueModule queues) {
         this.parts = parts;
@@ -111,6 +112,7 @@ public final class CoreServices implements ServiceModule {
         this.queues = queues;
         groups = new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
         monitor = newMonitor();
+        backups = newBackups();
     }
 
     /** Collects these services, those of the queues and those of {@code others} for the doors. */
@@ -150,7 +152,7 @@ public final class CoreServices implements ServiceModule {
                 Service.perCaller(Security.name, Security.class, client -> security(client.caller())),
                 new Service<>(
                         Features.name, Features.class, new FeaturesService(context.metadata(), context.controller())),
-                new Service<>(Backups.name, Backups.class, backups()),
+                new Service<>(Backups.name, Backups.class, backups),
                 new Service<>(Balance.name, Balance.class, balance()),
                 new Service<>(Cluster.name, Cluster.class, cluster()),
                 new Service<>(Peers.name, Peers.class, peers),
@@ -171,6 +173,10 @@ public final class CoreServices implements ServiceModule {
 
     public MonitorService monitor() {
         return monitor;
+    }
+
+    public Backups backups() {
+        return backups;
     }
 
     /** Creates the writer of share groups' dead letters. It works while the doors are closed. */
@@ -209,7 +215,7 @@ public final class CoreServices implements ServiceModule {
                 new NodeConfigCalls(context.forCluster(), context.settings().file(), peers::of));
     }
 
-    private Backups backups() {
+    private Backups newBackups() {
         TopicConfigs configs = new TopicConfigs(context.settings());
         return new BackupsService(
                 system,

@@ -11,7 +11,7 @@ public interface BatchSource {
 
     /**
      * @param startOffset the log's current start offset
-     * @param bytes empty if there are no more batches, or the log starts after the requested offset
+     * @param bytes never changed afterwards; empty if there are no more batches, or the log starts after the requested offset
      */
     record Batches(ServerAddress node, long startOffset, ByteBuffer bytes) {}
 

@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderReads implements BatchSource {
 
     private final NodeClients cluster;
+    private final OwnLogs own;
     private final String backupId;
     private final int batchBytesMax;
 
     /** The cached leaders; null when they must be requested from the nodes. */
     private volatile @Nullable LogEnds known;
 
-    public LeaderReads(NodeClients cluster, String backupId, int batchBytesMax) {
+    public LeaderReads(NodeClients cluster, OwnLogs own, String backupId, int batchBytesMax) {
+        this.own = own;
         this.batchBytesMax = batchBytesMax;
         this.cluster = cluster;
         this.backupId = backupId;
@@ -41,7 +43,8 @@ public final class LeaderReads implements BatchSource {
         return Retries.of(() -> {
             try {
                 AkkordClient node = leader(request);
-                ReadBatchesResponse read = node.call(BackupsMethods.READ_BATCHES, request);
+                ReadBatchesResponse read = own.read(node.server(), request).orElse(null);
+                if (read == null) read = node.call(BackupsMethods.READ_BATCHES, request);
                 if (read.getTooLarge())
                     throw new BatchSource.TooLargeException(
                             "it has a batch of more than " + batchBytesMax + " bytes, which needs a larger heap");
