@@ -109,8 +109,11 @@ mqtt_cluster() {
     sleep "$IDLE_SECONDS" # the nodes finish their start
     MQTT_PORT="${ports[1]},${ports[2]},${ports[3]}"
     for name in $MQTT_CASES; do mqtt_case three "${NODES[*]:1:3}" "$name"; done
-    client Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS" </dev/null >/dev/null
+    client Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS" </dev/null >>"$WORK/mqtt-three-connect"
     client Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS" </dev/null >>"$WORK/mqtt-three-reconnect"
+    # Beside busy nodes the client waits for a processor, and needs most of that time to open its connections.
+    # Linux gives a process in a session of its own as large a share as all nodes together.
+    setsid -w "$JAVA" -Xmx512m -cp "$AKKORD_CP" Mqtt "$MQTT_PORT" connect "$MQTT_CLIENTS" </dev/null >>"$WORK/mqtt-three-at-once"
     for node in 1 2 3; do end 9 "${NODES[node]}"; done
     rm -rf "$WORK/data"
   done
@@ -120,5 +123,7 @@ mqtt_cluster() {
       result "  CPU of all nodes for a message" µs "$WORK/mqtt-three-$name-$run-cpu"
     done
   done
+  result "MQTT on three nodes, $MQTT_CLIENTS new clients connect" s "$WORK/mqtt-three-connect"
   result "MQTT on three nodes, $MQTT_CLIENTS clients reconnect" s "$WORK/mqtt-three-reconnect"
+  result "  again, from a client with its own share of the CPU" s "$WORK/mqtt-three-at-once"
 }

@@ -5,6 +5,7 @@
 TIER_PARTITIONS=100
 TIER_SEGMENT_MIB=32
 TIER_SEGMENTS_EACH=${TIER_SEGMENTS_EACH:-10000} # 0 leaves out the heap
+TIER_SNAPSHOT_INTERVAL=${TIER_SNAPSHOT_INTERVAL:-0} # a snapshot copies the untiered topic during whichever case runs then
 TIER_SENDING="batch.size=131072 linger.ms=5"
 
 tier_command() { "$HOME_OF_AKKORD/bin/akkord" "$@" --server "127.0.0.1:$GRPC_PORT"; }
@@ -25,7 +26,7 @@ tiers() {
   for ((round = 1; round <= ROUNDS; round++)); do
     say "tiers: round $round of $ROUNDS"
     rm -rf "$WORK/store" && mkdir "$WORK/store"
-    store="${TIER_STORE:--Dakkord.store.folder=$WORK/store} -Dakkord.store.prefix=bench-$$-$round/ -Dakkord.store.snapshot-interval=0"
+    store="${TIER_STORE:--Dakkord.store.folder=$WORK/store} -Dakkord.store.prefix=bench-$$-$round/ -Dakkord.store.snapshot-interval=$TIER_SNAPSHOT_INTERVAL"
     # The cache is smaller than the history, so that each read of it downloads.
     AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} $store -Dakkord.store.cache-size=256MiB -Dakkord.store.check-interval=1s" \
       start_broker akkord
