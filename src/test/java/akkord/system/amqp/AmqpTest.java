@@ -415,6 +415,14 @@ class AmqpTest {
     }
 
     @Test
+    void heartbeatsBeginWhenTheConnectionIsOpen() throws Exception {
+        String heartbeat = text(new byte[] {8, 0, 0, 0, 0, 0, 0});
+
+        assertThat(new RawAmqp(1, false).responses(PORT)).contains("Akkord").doesNotContain(heartbeat);
+        assertThat(new RawAmqp(1).responses(PORT)).contains(heartbeat);
+    }
+
+    @Test
     void aMisplacedFrameClosesTheConnectionWithItsCode() throws Exception {
         RawAmqp content = new RawAmqp(0);
         content.frames.content(1, new Content(Properties.NONE, ByteString.EMPTY), 4096);

@@ -22,6 +22,11 @@ final class RawAmqp {
 
     /** Begins with the handshake and the opening of channel 1. */
     RawAmqp(int heartbeatSeconds) {
+        this(heartbeatSeconds, true);
+    }
+
+    /** @param opens false to end the handshake before {@code connection.open} */
+    RawAmqp(int heartbeatSeconds, boolean opens) {
         bytes.writeBytes(HEADER);
         method(0, MethodId.CONNECTION_START_OK, fields -> fields.table(Map.of())
                 .shortString("PLAIN")
@@ -30,6 +35,7 @@ final class RawAmqp {
         method(0, MethodId.CONNECTION_TUNE_OK, fields -> fields.shortInt(8)
                 .longInt(4096)
                 .shortInt(heartbeatSeconds));
+        if (!opens) return;
         method(0, MethodId.CONNECTION_OPEN, fields -> fields.shortString("/").shortInt(0));
         method(1, MethodId.CHANNEL_OPEN, fields -> fields.shortString(""));
     }
