@@ -16,7 +16,8 @@ final class FencedAttempts implements Supplier<CompletableFuture<AppendResult>> 
 
     private static final AppendResult FENCED = new AppendResult.NotAppended(new Refusal(
             ErrorCode.REQUEST_TIMED_OUT,
-            "the write was given up, because its sender may no longer write; its records may or may not be written"));
+            "the write was given up, because a connection with a record in its batch was taken over or has failed, or this node cannot "
+                    + "reach the others; its records may or may not be written, so reconnect and send them again"));
 
     private final Function<Optional<FencingToken>, CompletableFuture<AppendResult>> attempt;
     private final Appender.Fence fence;
