@@ -266,8 +266,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Conne
         if (seconds == 0) return;
         KeepAlive.before(this, connection)
                 .send(1000 * seconds, () -> {
-                    // amqplib fails if a heartbeat arrives before connection.open-ok, which can take seconds in a
-                    // failover
+                    // amqplib fails on a heartbeat before connection.open-ok, which a failover can delay
                     if (channels == null) return;
                     output.heartbeat();
                     output.flush();
