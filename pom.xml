@@ -54,8 +54,8 @@
     <kafka.clients.version>4.4.0</kafka.clients.version>
     <ratis.version>3.3.0</ratis.version>
     <picocli.version>4.7.7</picocli.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.8</logback.version>
     <jackson.version>2.18.12</jackson.version>
     <avro.version>1.12.2</avro.version>
     <wire.version>7.2.2</wire.version>
@@ -73,9 +73,9 @@
     <re2j.version>1.8</re2j.version>
     <mvstore.version>2.3.232</mvstore.version>
     <guava.version>33.7.2-jre</guava.version>
-    <lz4.version>1.11.4</lz4.version>
+    <lz4.version>1.14.1</lz4.version>
     <snappy.version>1.1.10.12</snappy.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <aws.version>2.59.7</aws.version>
     <jose4j.version>0.9.7</jose4j.version>
     <jspecify.version>1.0.0</jspecify.version>
