@@ -47,6 +47,8 @@
                     <!-- shadowed on purpose by akkord-persistence -->
                     <ignoreClass>org.apache.ratis.util.AtomicFileOutputStream</ignoreClass>
                     <ignoreClass>org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel</ignoreClass>
+                    <!-- shadowed on purpose by akkord-protocol -->
+                    <ignoreClass>org.apache.kafka.common.utils.internals.ImplicitLinkedHash*</ignoreClass>
                     <!-- annotations that ratis-thirdparty-misc bundles without relocating them -->
                     <ignoreClass>android.annotation.*</ignoreClass>
                     <ignoreClass>org.jspecify.annotations.*</ignoreClass>
