@@ -21,7 +21,7 @@ public final class FeatureLevel {
     public static final int FIRST = 1;
 
     /** The highest that this build knows. A new cluster begins at it. */
-    public static final int NEWEST = 5;
+    public static final int NEWEST = 6;
 
     private FeatureLevel() {}
 
