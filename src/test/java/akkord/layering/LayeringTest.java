@@ -48,6 +48,7 @@ class LayeringTest {
         "akkord.actors.transaction.core..",
         "akkord.actors.balance..",
         "akkord.actors.controller",
+        "akkord.actors.migration",
         "akkord.persistence.log.producers..",
         "akkord.persistence.log.compaction..",
         "akkord.persistence.log.scrub..",

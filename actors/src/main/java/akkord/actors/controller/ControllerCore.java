@@ -59,7 +59,7 @@ public final class ControllerCore {
                 new Row<>(AlterQuotas.class, security::alterQuotas),
                 new Row<>(RegisterNode.class, new RegisterNodeHandler(rules, replicaRules)),
                 new Row<>(UnregisterNode.class, new UnregisterNodeHandler()),
-                new Row<>(RaiseFeatureLevel.class, new RaiseFeatureLevelHandler(rules)),
+                new Row<>(RaiseFeatureLevel.class, new RaiseFeatureLevelHandler()),
                 new Row<>(ReportNodeStatus.class, new ReportNodeStatusHandler(rules, replicaRules)),
                 new Row<>(AlterPartitions.class, new AlterPartitionsHandler(rules, replicaRules)),
                 new Row<>(ReportReplicas.class, new ReportReplicasHandler(rules, replicaRules)),

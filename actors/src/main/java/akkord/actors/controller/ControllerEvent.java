@@ -3,7 +3,6 @@ package akkord.actors.controller;
 import akkord.protocol.config.BrokerSpaceKeys;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.TopicId;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.NodeImage;
@@ -173,13 +172,16 @@ public sealed interface ControllerEvent extends ControllerPersisted {
     }
 
     record FeatureLevelRaised(int level) implements ControllerEvent {
+
+        /** Below this level MQTT and {@code amq.topic} were always separate. */
+        private static final int ONE_SPACE_LEVEL = 5;
+
         @Override
         public ControllerState applyTo(ControllerState state) {
             ControllerState raised = state;
             for (NodeImage node : state.nodes().values())
                 raised = raised.withNode(node.withFeatureLevels(level, node.featureLevelMax()), List.of());
-            if (Feature.ONE_SPACE.isAllowedAt(state.featureLevel()) || !Feature.ONE_SPACE.isAllowedAt(level))
-                return raised;
+            if (state.featureLevel() >= ONE_SPACE_LEVEL || level < ONE_SPACE_LEVEL) return raised;
             // Joining would show each protocol's messages to the subscribers of the others, so it waits for a command.
             Map<String, String> ofAll =
                     new HashMap<>(raised.nodeConfig().getOrDefault(LiveSettings.ALL_NODES, Map.of()));

@@ -56,7 +56,7 @@ final class CoreHarness {
         return decision.reply();
     }
 
-    private void happen(ControllerEvent event) {
+    void happen(ControllerEvent event) {
         journal.add(event);
         state = event.applyTo(state);
         Deltas.of(event, state, 1).ifPresent(update -> image = Fixtures.follow(image, update));

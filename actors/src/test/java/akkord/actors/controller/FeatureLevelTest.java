@@ -3,13 +3,8 @@ package akkord.actors.controller;
 import static akkord.actors.controller.Fixtures.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.protocol.config.BrokerConfigSchema;
-import akkord.protocol.config.ConfigKey;
-import akkord.protocol.controller.ControllerCommand.ConfigChange;
-import akkord.protocol.controller.ControllerCommand.ConfigOp;
-import akkord.protocol.controller.ControllerCommand.NewTopic;
+import akkord.actors.migration.MetadataMigration;
 import akkord.protocol.controller.ControllerCommand.RaiseFeatureLevel;
-import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.FeatureLevel;
@@ -18,23 +13,45 @@ import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FeatureLevelTest {
 
+    private static final int RELEASED = FeatureLevel.SERVED_MIN;
+    private static final int NEWEST = FeatureLevel.NEWEST;
+
     private final CoreHarness cluster = new CoreHarness(Map.of());
 
-    private static NodeImage released(int id) {
-        return node(id).withFeatureLevels(1, 1);
+    private static NodeImage knowing(int level, int id) {
+        return node(id).withFeatureLevels(level, level);
     }
 
-    /** Two nodes in a journal of 0.1.0, both started anew with this build. */
-    private void givenARolledCluster() {
-        cluster.state = cluster.state.withNode(released(1), List.of()).withNode(released(2), List.of());
+    private void givenAJournalAt(int level) {
+        cluster.state = cluster.state.withNode(knowing(level, 1), List.of()).withNode(knowing(level, 2), List.of());
         cluster.image = cluster.state.image(1);
+    }
+
+    /** Two nodes of the last release, both started anew with this build. */
+    private void givenARolledCluster() {
+        givenAJournalAt(RELEASED);
+        migrate();
         cluster.register(node(1));
         cluster.register(node(2));
+    }
+
+    private void givenATopicWithTheTieringSetting() {
+        cluster.create(Fixtures.topic("orders"));
+        TopicImage orders = cluster.state.existingTopic("orders");
+        Map<String, String> config = Map.of("remote.storage.enable", "true", "retention.ms", "5");
+        cluster.state = cluster.state.withTopics(
+                List.of(new TopicImage("orders", orders.id(), false, config, orders.partitions())));
+        cluster.image = cluster.state.image(1);
+    }
+
+    private void migrate() {
+        MetadataMigration.events(cluster.state).forEach(cluster::happen);
     }
 
     private Refusal raise(int level) {
@@ -45,137 +62,80 @@ class FeatureLevelTest {
     @Test
     void aNewClusterBeginsAtTheNewestLevelWhichHasEveryFeature() {
         cluster.register(node(1));
+        assertThat(cluster.image.featureLevel()).isEqualTo(NEWEST);
         assertThat(Feature.values()).allMatch(cluster.image::allows);
     }
 
-    @Test
-    void anUpgradeKeepsThePublishSubscribeSpacesApart() {
-        givenARolledCluster();
-        assertThat(raise(4)).isNull();
-        assertThat(cluster.image.nodeConfig()).isEmpty();
-        assertThat(raise(5)).isNull();
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void anOlderClusterGoesToTheNewestLevelAndKeepsItsSpacesApart(int level) {
+        givenAJournalAt(level);
+        migrate();
+        assertThat(cluster.image.featureLevel()).isEqualTo(NEWEST);
         assertThat(cluster.image.nodeConfig()).isEqualTo(Map.of(-1, Map.of("space.joined", "false")));
+        assertThat(cluster.register(knowing(RELEASED, 2)).getError()).hasMessageContaining("newer version");
+        assertThat(MetadataMigration.events(cluster.state)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aTieringSettingThatHadNoEffectIsRemovedAlsoAfterAnInterruption(int eventsStored) {
+        givenAJournalAt(3);
+        givenATopicWithTheTieringSetting();
+        MetadataMigration.events(cluster.state).subList(0, eventsStored).forEach(cluster::happen);
+        migrate();
+        assertThat(cluster.image.topics().get("orders").config()).isEqualTo(Map.of("retention.ms", "5"));
+        assertThat(cluster.image.featureLevel()).isEqualTo(NEWEST);
     }
 
     @Test
-    void theLevelStaysUntilItIsRaisedAlsoWhenNodesJoin() {
+    void aTieredTopicStaysTiered() {
+        givenAJournalAt(4);
+        givenATopicWithTheTieringSetting();
+        migrate();
+        assertThat(cluster.image.topics().get("orders").isTiered()).isTrue();
+    }
+
+    @Test
+    void theLevelOfTheLastReleaseStaysUntilItIsRaisedAlsoWhenNodesJoin() {
         givenARolledCluster();
         cluster.register(node(3));
-        assertThat(cluster.image.nodes().values()).allMatch(node -> node.featureLevel() == 1);
-        assertThat(raise(2)).isNull();
-        assertThat(cluster.image.featureLevel()).isEqualTo(2);
-        assertThat(cluster.image.allows(Feature.SECURITY)).isFalse();
-    }
-
-    @Test
-    void nodesGetNoSettingThatTheReleaseDoesNotKnowBeforeTheUpgrade() {
-        givenARolledCluster();
-        assertThat(refusedSettingsOfNodes())
-                .contains("replica.alter.log.dirs.io.max.bytes.per.second", "group.streams.assignment.interval.ms");
-        assertThat(changeable().count() - refusedSettingsOfNodes().size())
-                .as("those that 0.1.0 knows; a new one needs a feature")
-                .isEqualTo(49);
-        raise(FeatureLevel.NEWEST);
-        assertThat(refusedSettingsOfNodes()).isEmpty();
-    }
-
-    @Test
-    void routingRulesWaitForTheUpgrade() {
-        givenARolledCluster();
-        cluster.create(Fixtures.topic("orders"));
-        ConfigOp rule = Fixtures.set("akkord.routing.by", "round-robin");
-        assertThat(cluster.alter("orders", rule).get(0).why().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        raise(FeatureLevel.NEWEST);
-        assertThat(cluster.alter("orders", rule).get(0).why()).isNull();
-    }
-
-    @Test
-    void schemaValidationWaitsForTheUpgrade() {
-        givenARolledCluster();
-        cluster.create(Fixtures.topic("orders"));
-        ConfigOp byId = Fixtures.set("confluent.value.schema.validation", "true");
-        NewTopic checked = new NewTopic("checked", -1, -1, List.of(), Map.of(byId.name(), "true"), false);
-        assertThat(cluster.alter("orders", byId).get(0).why().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(cluster.create(checked).get(0).why().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        raise(FeatureLevel.NEWEST);
-        assertThat(cluster.alter("orders", byId).get(0).why()).isNull();
-        assertThat(cluster.create(checked).get(0).why()).isNull();
-    }
-
-    /** Earlier versions accepted remote.storage.enable and ignored it. */
-    @Test
-    void aTopicThatTieringWouldStopCompactingHoldsUpTheUpgrade() {
-        givenARolledCluster();
-        cluster.create(Fixtures.topic("orders"));
-        TopicImage orders = cluster.state.existingTopic("orders");
-        Map<String, String> tiered = Map.of("remote.storage.enable", "true");
-        cluster.state = new ControllerState(
-                cluster.state.version(),
-                cluster.state.clusterId(),
-                cluster.state.nodes(),
-                Map.of("orders", new TopicImage("orders", orders.id(), false, tiered, orders.partitions())),
-                Map.of(2, Map.of("log.cleanup.policy", "compact")),
-                cluster.state.nextProducerId(),
-                cluster.state.groupConfig(),
-                cluster.state.deletedTopics(),
-                cluster.state.security());
-
-        assertThat(raise(3)).isNull();
-        assertThat(raise(4)).asString().contains("topic orders", "cleanup.policy=delete");
-
-        ConfigOp off = Fixtures.set("remote.storage.enable", "false");
-        ConfigOp confirmed = Fixtures.set("remote.log.delete.on.disable", "true");
-        assertThat(cluster.alter("orders", off, confirmed).get(0).why()).isNull();
-        assertThat(raise(4)).isNull();
-    }
-
-    private static Stream<ConfigKey> changeable() {
-        return BrokerConfigSchema.keys().stream().filter(ConfigKey::dynamic);
-    }
-
-    private List<String> refusedSettingsOfNodes() {
-        return changeable()
-                .filter(key -> {
-                    ConfigOp set = new ConfigOp(key.name(), ConfigOp.Kind.SET, key.defaultText());
-                    Refusal why = cluster.alter(new ConfigChange(null, -1, true, List.of(set)))
-                            .get(0)
-                            .why();
-                    return why != null && why.code() == ErrorCode.UNSUPPORTED_VERSION;
-                })
-                .map(ConfigKey::name)
-                .toList();
+        assertThat(cluster.image.nodes().values()).allMatch(node -> node.featureLevel() == RELEASED);
+        assertThat(raise(NEWEST)).isNull();
+        assertThat(cluster.image.featureLevel()).isEqualTo(NEWEST);
+        assertThat(cluster.image.nodeConfig()).as("the space stays joined").isEmpty();
     }
 
     @Test
     void aNodeThatWentBackHoldsUpTheUpgrade() {
         givenARolledCluster();
-        assertThat(cluster.register(released(2)).isSuccess()).isTrue();
-        assertThat(raise(2).message()).contains("not known to node 2");
-        assertThat(cluster.image.featureLevel()).isEqualTo(1);
+        assertThat(cluster.register(knowing(RELEASED, 2)).isSuccess()).isTrue();
+        assertThat(raise(NEWEST).message()).contains("not known to node 2");
+        assertThat(cluster.image.featureLevel()).isEqualTo(RELEASED);
     }
 
     @Test
     void aNodeThatIsAwayHoldsUpTheUpgrade() {
         givenARolledCluster();
         cluster.report(2, NodeStatus.DOWN);
-        assertThat(raise(2).message()).contains("start node 2");
+        assertThat(raise(NEWEST).message()).contains("start node 2");
     }
 
     @Test
     void afterTheUpgradeThereIsNoWayBack() {
         givenARolledCluster();
-        raise(2);
-        assertThat(raise(1).message()).contains("cannot be lowered");
-        assertThat(cluster.register(released(2)).getError()).hasMessageContaining("newer version");
-        assertThat(cluster.image.featureLevel()).isEqualTo(2);
+        raise(NEWEST);
+        assertThat(raise(RELEASED).message()).contains("cannot be lowered");
+        assertThat(cluster.register(knowing(RELEASED, 2)).getError()).hasMessageContaining("newer version");
+        assertThat(cluster.image.featureLevel()).isEqualTo(NEWEST);
     }
 
     @Test
     void neitherThePresentLevelNorAnUnknownOneWritesAnything() {
         givenARolledCluster();
         cluster.journal.clear();
-        assertThat(raise(1)).isNull();
-        assertThat(raise(FeatureLevel.NEWEST + 1).message()).contains("knows feature levels up to");
+        assertThat(raise(RELEASED)).isNull();
+        assertThat(raise(NEWEST + 1).message()).contains("knows feature levels up to");
         assertThat(cluster.journal).isEmpty();
     }
 }

@@ -27,11 +27,6 @@ public final class TieredTopics {
                 && !config.getOrDefault("cleanup.policy", "").contains("compact");
     }
 
-    /** Whether the topic is tiered although the node's default would compact it. */
-    public static boolean overridesCompaction(Map<String, String> config, BrokerSettings node) {
-        return isEnabled(config) && text("cleanup.policy", config, node).contains("compact");
-    }
-
     private static boolean isTrue(Map<String, String> config, String name) {
         String text = config.get(name);
         return text != null && text.trim().equalsIgnoreCase("true");

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The number that says which {@link Feature}s a cluster uses. It grows only when an operator asks, so that nodes can go back to an
- * older version until then, and it never falls. The controller keeps it with each node's registration.
+ * The number that says which {@link Feature}s a cluster uses. From {@link #SERVED_MIN} on it grows only when an operator asks, so that
+ * nodes can go back to an older version until then. It never falls. The controller keeps it with each node's registration.
  */
 public final class FeatureLevel {
 
@@ -19,6 +19,9 @@ public final class FeatureLevel {
 
     /** The level of Akkord 0.1.0. */
     public static final int FIRST = 1;
+
+    /** The level of Akkord 0.4.0, and the lowest at which this build serves. A cluster below it is migrated when it starts. */
+    public static final int SERVED_MIN = 5;
 
     /** The highest that this build knows. A new cluster begins at it. */
     public static final int NEWEST = 6;
@@ -72,6 +75,13 @@ public final class FeatureLevel {
     private static String named(List<Integer> ids) {
         return (ids.size() == 1 ? "node " : "nodes ")
                 + ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+
+    /** The error message for a cluster below {@link #SERVED_MIN} whose nodes run different versions. */
+    public static String needsFullStop(int olderNode, int newerNode) {
+        return "node " + olderNode + " runs an older version of Akkord than node " + newerNode
+                + ", and a cluster below feature level " + SERVED_MIN + " cannot be upgraded node by node:"
+                + " stop all nodes, then start them all with the newer version";
     }
 
     /** The error message for a node that does not support the cluster's level. */

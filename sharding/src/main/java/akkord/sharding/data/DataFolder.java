@@ -105,6 +105,11 @@ public final class DataFolder implements AutoCloseable {
         write(identity.inCluster(clusterId));
     }
 
+    /** The highest level that {@link #needs} was given. */
+    public int featureLevel() {
+        return identity.format();
+    }
+
     /** From now on builds that do not know this feature level refuse the folder. @throws DataFolderException if it cannot be written */
     public void needs(int featureLevel) {
         if (featureLevel > identity.format()) write(identity.withFormat(featureLevel));

@@ -27,7 +27,7 @@ final class Admission {
      * @param onlyThere the partitions whose records only the requesting node had
      * @param voters the journal's voters; empty if unknown
      * @param journalLeader the address (host:port) of the journal's leader; empty if that is this node or unknown
-     * @param featureLevel the cluster's feature level; the first level if unknown
+     * @param featureLevel the cluster's feature level, as far as the metadata or the data folder shows it
      */
     record View(
             @Nullable String clusterId,
@@ -119,6 +119,9 @@ final class Admission {
             return "the data folder of " + who + " belongs to cluster " + hello.clusterId() + ", but the node at "
                     + address + " is in cluster " + view.clusterId()
                     + ": start with another --data, or join the right nodes";
+        boolean awaitsMigration = view.clusterId() != null && view.featureLevel() < FeatureLevel.SERVED_MIN;
+        if (awaitsMigration && hello.featureLevelMax() < FeatureLevel.NEWEST)
+            return FeatureLevel.needsFullStop(hello.nodeId(), nodeId);
         if (hello.featureLevelMax() < view.featureLevel())
             return FeatureLevel.tooOld(hello.nodeId(), hello.featureLevelMax(), view.featureLevel());
         if (hello.nodeId() == nodeId && !hello.address().equals(address))

@@ -17,11 +17,13 @@ import akka.cluster.typed.Join;
 import akka.cluster.typed.JoinSeedNodes;
 import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.time.Backoff;
 import akkord.sharding.membership.Handshake.Answer;
 import akkord.sharding.membership.Handshake.Hello;
+import akkord.sharding.membership.Handshake.Kind;
 import akkord.sharding.membership.JoinPlan.Step;
 import akkord.sharding.settings.HostPort;
 import akkord.sharding.settings.NodeSettings.Joining;
@@ -38,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,6 +66,7 @@ public final class ClusterJoin {
      * The local state against which join requests are checked.
      *
      * @param clusterId the data folder's cluster id; null before it has been in a cluster
+     * @param folderLevel the feature level that the data folder has noted
      * @param image the metadata; empty until the controller has sent it
      * @param voters the journal's voters; empty while the journal does not run here
      * @param takesIn whether others may join; false until a new cluster's journal exists, so that they are not left
@@ -71,6 +75,7 @@ public final class ClusterJoin {
      */
     public record LocalState(
             Supplier<@Nullable String> clusterId,
+            IntSupplier folderLevel,
             Supplier<MetadataImage> image,
             Supplier<Set<Integer>> voters,
             ForgottenVotes forgotten,
@@ -80,6 +85,9 @@ public final class ClusterJoin {
     private sealed interface Command {}
 
     private record Answered(Answer answer) implements Command {}
+
+    /** The response to a request that claimed a level below {@link FeatureLevel#SERVED_MIN}. */
+    private record LevelProbed(Answer answer) implements Command {}
 
     private record Up() implements Command {}
 
@@ -118,6 +126,10 @@ public final class ClusterJoin {
     private final JoinPlan plan;
     private Duration logInterval = LOG_INTERVAL;
     private boolean formed;
+    /** Whether the cluster is known to be at a level at which older nodes may serve beside this one. */
+    private boolean mayJoinOlderNodes;
+
+    private @Nullable ActorRef<Answer> probeAnswers;
     private JoinedCluster joined;
 
     private ClusterJoin(
@@ -142,6 +154,7 @@ public final class ClusterJoin {
         this.cluster = Cluster.get(context.getSystem());
         this.self = HostPort.parse(Doorkeeper.hostPort(cluster.selfMember().address()));
         this.answers = context.messageAdapter(Answer.class, Answered::new);
+        this.mayJoinOlderNodes = local.folderLevel().getAsInt() >= FeatureLevel.SERVED_MIN;
         Duration freshness = bounds.askInterval().multipliedBy(FRESH_INTERVALS);
         this.patience = freshness.multipliedBy(2);
         this.joined = new JoinedCluster(patience, nowMillis());
@@ -202,6 +215,7 @@ public final class ClusterJoin {
     private Behavior<Command> asking() {
         return Behaviors.receive(Command.class)
                 .onMessage(Answered.class, answered -> onAnswer(answered.answer()))
+                .onMessage(LevelProbed.class, probed -> onLevelProbed(probed.answer()))
                 .onMessage(Up.class, isUp -> onUp())
                 .onMessageEquals(Tick.ASK, this::onAsk)
                 .onMessageEquals(Tick.LOG_STATUS, () -> logStatus(plan.status(nowMillis())))
@@ -246,7 +260,12 @@ public final class ClusterJoin {
     }
 
     private void ask(Collection<HostPort> nodes, boolean wantsToForm, boolean votesAnew) {
-        Hello hello = new Hello(
+        Hello hello = hello(wantsToForm, votesAnew, FeatureLevel.NEWEST, answers);
+        nodes.forEach(address -> Doorkeeper.ask(context.getSystem(), address, hello));
+    }
+
+    private Hello hello(boolean wantsToForm, boolean votesAnew, int featureLevelMax, ActorRef<Answer> replyTo) {
+        return new Hello(
                 Handshake.PROTOCOL_VERSION,
                 start.nodeId(),
                 self.toString(),
@@ -255,13 +274,44 @@ public final class ClusterJoin {
                 wantsToForm,
                 votesAnew,
                 nowMillis(),
-                answers);
-        nodes.forEach(address -> Doorkeeper.ask(context.getSystem(), address, hello));
+                featureLevelMax,
+                replyTo);
     }
 
     private Behavior<Command> onAnswer(Answer answer) {
+        if (answer.featureLevelMax() < FeatureLevel.NEWEST && !mayJoinOlderNodes && answer.kind() != Kind.REFUSED) {
+            if (local.clusterId().get() != null) return needsFullStop(answer);
+            if (answer.kind() == Kind.COME_IN) return probeLevel(answer);
+        }
         plan.answered(answer, nowMillis());
         return act();
+    }
+
+    /**
+     * A new data folder does not show the cluster's level, and an older member does not send it. But the member refuses a node
+     * that knows only a lower level, so this node asks once more as such a node.
+     */
+    private Behavior<Command> probeLevel(Answer ofMember) {
+        ActorRef<Command> parent = context.getSelf();
+        if (probeAnswers == null)
+            probeAnswers = context.spawnAnonymous(Behaviors.<Answer>receiveMessage(answer -> {
+                parent.tell(new LevelProbed(answer));
+                return Behaviors.same();
+            }));
+        Doorkeeper.ask(
+                context.getSystem(),
+                HostPort.parse(ofMember.address()),
+                hello(false, start.votesAnew(), FeatureLevel.SERVED_MIN - 1, probeAnswers));
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onLevelProbed(Answer answer) {
+        if (answer.kind() == Kind.REFUSED) mayJoinOlderNodes = true;
+        return answer.kind() == Kind.COME_IN && !mayJoinOlderNodes ? needsFullStop(answer) : Behaviors.same();
+    }
+
+    private Behavior<Command> needsFullStop(Answer ofOlderNode) {
+        return failed(ClusterJoinException.refused(FeatureLevel.needsFullStop(ofOlderNode.nodeId(), start.nodeId())));
     }
 
     private Behavior<Command> act() {

@@ -64,7 +64,7 @@ final class Doorkeeper {
                 image.onlyOn(hello.nodeId()),
                 local.voters().get(),
                 journalLeader(image, cluster),
-                image.featureLevel());
+                Math.max(image.featureLevel(), local.folderLevel().getAsInt()));
     }
 
     /** The address of the controller's node, which leads the journal; empty if that is this node or unknown. */

@@ -76,6 +76,7 @@ public sealed interface Handshake {
      * @param askedMillis echoed from the request; 0 from older versions
      * @param system the id of the responder's actor system, new after each start; 0 from older versions
      * @param bound the responder is joining or leaving a cluster, so it is not counted and promises nothing
+     * @param featureLevelMax the highest level that the responder supports; 0 from 0.4.0 and older versions
      */
     record Answer(
             Kind kind,
@@ -85,8 +86,23 @@ public sealed interface Handshake {
             String sentence,
             long askedMillis,
             long system,
-            boolean bound)
-            implements Handshake {}
+            boolean bound,
+            int featureLevelMax)
+            implements Handshake {
+
+        /** A response with this build's feature level. */
+        public Answer(
+                Kind kind,
+                int nodeId,
+                String address,
+                @Nullable String clusterId,
+                String sentence,
+                long askedMillis,
+                long system,
+                boolean bound) {
+            this(kind, nodeId, address, clusterId, sentence, askedMillis, system, bound, FeatureLevel.NEWEST);
+        }
+    }
 
     enum Kind {
         /** The responder is in a cluster, and the caller may join it. */

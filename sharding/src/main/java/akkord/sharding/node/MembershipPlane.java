@@ -95,6 +95,7 @@ final class MembershipPlane {
                 new ClusterJoin.Start(settings.nodeId(), plan.others(), plan.formation(), plan.votesAnew());
         ClusterJoin.LocalState local = new ClusterJoin.LocalState(
                 data::clusterId,
+                data::featureLevel,
                 cache::image,
                 JournalPlane.votes(system)::voters,
                 forgotten,

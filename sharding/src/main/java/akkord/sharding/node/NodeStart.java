@@ -440,6 +440,8 @@ final class NodeStart {
         MetadataImage image = steps.await(
                 "registering with the controller",
                 control.register(self, checked.data().clusterId()));
+        // The level comes first: with a cluster's id and no level, the folder would seem to await a migration.
+        checked.data().own().needs(image.featureLevel());
         checked.data().joined(image.clusterId());
         AclAuthorizer.warning(broker, image).ifPresent(LOG::warn);
         planes.membership().takePart(self, control, planes.partitions());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.sharding.membership.Admission.View;
 import akkord.sharding.membership.Handshake.Answer;
 import akkord.sharding.membership.Handshake.Hello;
@@ -149,10 +150,27 @@ class AdmissionTest {
     }
 
     @Test
-    void aNodeThatTellsNoFeatureLevelIsRefusedOnceTheLevelWasRaised() {
-        Hello older = new Hello(1, 3, "c:1", null, NOW, false, false, 5, 0, PROBE.ref());
-        Answer answer = admission.answer(older, ALONE, NOW, 0);
-        assertThat(answer.kind()).isEqualTo(Kind.REFUSED);
-        assertThat(answer.sentence()).contains("feature level 2", "node 3 knows levels up to 1");
+    void aClusterThatAwaitsItsMigrationRefusesEveryOlderVersion() {
+        for (int levelMax : List.of(0, 3, 4, 5)) {
+            Answer answer = ask(knowing(levelMax), atLevel(4));
+            assertThat(answer.kind()).isEqualTo(Kind.REFUSED);
+            assertThat(answer.sentence()).contains("node 2 runs an older version", "stop all nodes");
+        }
+        assertThat(ask(knowing(FeatureLevel.NEWEST), atLevel(4)).kind()).isEqualTo(Kind.COME_IN);
+    }
+
+    @Test
+    void theLastReleaseMayJoinUntilTheLevelIsRaised() {
+        assertThat(ask(knowing(5), atLevel(5)).kind()).isEqualTo(Kind.COME_IN);
+        assertThat(ask(knowing(4), atLevel(5)).sentence()).contains("feature level 5", "node 2 knows levels up to 4");
+        assertThat(ask(knowing(5), atLevel(6)).sentence()).contains("feature level 6", "node 2 knows levels up to 5");
+    }
+
+    private static Hello knowing(int levelMax) {
+        return new Hello(1, 2, "b:1", "ours", NOW, false, false, 5, levelMax, PROBE.ref());
+    }
+
+    private static View atLevel(int level) {
+        return new View("ours", Map.of(1, "a:1"), false, Set.of(1, 2), List.of(), Set.of(1, 2), "", level);
     }
 }

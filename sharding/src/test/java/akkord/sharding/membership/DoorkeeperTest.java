@@ -11,6 +11,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.sharding.membership.Handshake.Answer;
 import akkord.sharding.membership.Handshake.Hello;
@@ -61,6 +62,7 @@ class DoorkeeperTest {
         AtomicBoolean journalIsThere = new AtomicBoolean();
         ClusterJoin.LocalState local = new ClusterJoin.LocalState(
                 () -> null,
+                () -> FeatureLevel.FIRST,
                 () -> MetadataImage.EMPTY,
                 Set::of,
                 new ForgottenVotes(),
@@ -98,6 +100,7 @@ class DoorkeeperTest {
             ClusterJoin.Start start = new ClusterJoin.Start(1, List.of(there), new Formation.AtOnce(), true);
             ClusterJoin.LocalState local = new ClusterJoin.LocalState(
                     () -> "ours",
+                    () -> FeatureLevel.NEWEST,
                     () -> MetadataImage.EMPTY,
                     () -> Set.of(1, 2),
                     new ForgottenVotes(),

@@ -23,6 +23,7 @@ import akkord.actors.gather.Decider;
 import akkord.actors.gather.Gatherer;
 import akkord.actors.gather.Journaled;
 import akkord.actors.gather.Self;
+import akkord.actors.migration.MetadataMigration;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.ControllerCommand.ElectLeaders;
 import akkord.protocol.controller.ControllerCommand.Question;
@@ -230,7 +231,10 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
     private List<ControllerEvent> beginIfNeeded(ControllerState state) {
         List<ControllerEvent> events = new ArrayList<>(2);
         if (!state.isFormed()) events.add(new ClusterFormed(TopicId.random().toString()));
-        else if (!begun) events.add(new ControllerTookOver(nodeId));
+        else if (!begun) {
+            events.add(new ControllerTookOver(nodeId));
+            events.addAll(MetadataMigration.events(state));
+        }
         begun = true;
         return events;
     }
