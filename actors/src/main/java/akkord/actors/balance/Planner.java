@@ -1,7 +1,6 @@
 package akkord.actors.balance;
 
 import akkord.protocol.balance.ReplicationQuota;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import java.util.ArrayList;
@@ -40,7 +39,6 @@ final class Planner {
 
     /** Adds the replicas that queues and the cluster's own topics lack, where there are nodes for them. */
     void addReplicas() {
-        if (!survey.image().allows(Feature.GROWING_REPLICAS)) return;
         for (PlannedPartition partition : plan.partitions) {
             List<Integer> present = partition.replicas();
             if (present.size() >= partition.replicasWanted

@@ -6,13 +6,8 @@ import akkord.actors.controller.ControllerEvent.ConfigsChanged;
 import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.config.BrokerBalanceKeys;
 import akkord.protocol.config.BrokerConfigSchema;
-import akkord.protocol.config.BrokerSpaceKeys;
-import akkord.protocol.config.GroupConfig;
 import akkord.protocol.config.GroupConfigSchema;
-import akkord.protocol.config.IcebergTopics;
 import akkord.protocol.config.RestoreSteps;
-import akkord.protocol.config.SchemaValidation;
-import akkord.protocol.config.SqlTableSettings;
 import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
@@ -24,7 +19,6 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.group.GroupName;
 import akkord.protocol.memory.core.HeapSize;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
@@ -71,20 +65,6 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
         return node == null ? null : Integer.toString(node);
     }
 
-    /**
-     * The feature required by a dynamic node setting that 0.1.0 does not know. A 0.1.0 node fails on metadata that
-     * contains such a setting.
-     */
-    private static Optional<Feature> featureOf(String setting) {
-        if (setting.equals(RestoreSteps.KEY)) return Optional.of(Feature.RESTORE_STEPS);
-        if (BrokerBalanceKeys.has(setting)) return Optional.of(Feature.BALANCE);
-        if (setting.equals(BrokerSpaceKeys.JOINED)) return Optional.of(Feature.ONE_SPACE);
-        if (setting.startsWith("remote.log.")) return Optional.of(Feature.TIERED_STORAGE);
-        if (setting.startsWith("group.streams.")) return Optional.of(Feature.STREAMS_GROUPS);
-        if (setting.startsWith("replica.alter.log.dirs.")) return Optional.of(Feature.FOLDER_THROTTLE);
-        return Optional.empty();
-    }
-
     private static void refuseIfInvalid(Optional<Refusal> refusal) {
         refusal.ifPresent(why -> {
             throw new RefusedException(why);
@@ -129,18 +109,10 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             if (topic == null) throw refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic " + name);
             checkNames(change);
             Map<String, String> settings = topicEdit.apply(topic.config(), change);
-            if (SchemaValidation.isNamedIn(settings))
-                refuseIfInvalid(Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()));
-            if (IcebergTopics.isNamedIn(settings))
-                refuseIfInvalid(Feature.ICEBERG_TABLES.refusalAt(state.featureLevel()));
-            if (SqlTableSettings.isNamedIn(settings))
-                refuseIfInvalid(Feature.SQL_TABLES.refusalAt(state.featureLevel()));
             refuseIfInvalid(TopicConfigSchema.validate(settings));
             QueueTopics.check(state, name, topic.partitions().size(), settings);
-            RoutingChecks.check(settings, topic.partitions().size(), state.featureLevel());
+            RoutingChecks.check(settings, topic.partitions().size());
             refuseIfInvalid(TieredTopics.validate(topic.config(), settings, rules.settings()));
-            if (TieredTopics.isEnabled(settings) && !topic.isTiered())
-                refuseIfInvalid(Feature.TIERED_STORAGE.refusalAt(state.featureLevel()));
             long bytes = HeapSize.of(settings);
             if (bytes > SMALL_SETTINGS_BYTES_MAX && bytes > HeapSize.of(topic.config())) {
                 if (budget == null) budget = new PartitionBudget(rules, state);
@@ -162,8 +134,6 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             refuseIfInvalid(BrokerConfigSchema.validateDynamic(settings));
             refuseIfInvalid(rules.settings().validateBounds(settings));
             if (node != ALL_NODES) refuseIfInvalid(BrokerBalanceKeys.validateForOneNode(settings.keySet()));
-            for (String name : settings.keySet())
-                refuseIfInvalid(featureOf(name).flatMap(feature -> feature.refusalAt(state.featureLevel())));
             settings.remove(RestoreSteps.KEY, "");
             if (!settings.equals(present)) nodes.put(node, Map.copyOf(settings));
         }
@@ -187,10 +157,6 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> present = state.groupConfig().getOrDefault(group, Map.of());
             Map<String, String> settings = groupEdit.apply(present, change);
             refuseIfInvalid(GroupConfigSchema.validate(settings, rules.settings()));
-            if (settings.keySet().stream().anyMatch(name -> name.startsWith("akkord.share.")))
-                refuseIfInvalid(Feature.SHARE_DELAYS.refusalAt(state.featureLevel()));
-            if (settings.containsKey(GroupConfig.ORDER_BY) || settings.containsKey(GroupConfig.AT_DELIVERY_LIMIT))
-                refuseIfInvalid(Feature.KEY_ORDER.refusalAt(state.featureLevel()));
             if (settings.equals(present)) return;
             int max = rules.limits().groupsWithSettingsMax();
             if (present.isEmpty() && state.groupConfig().size() + newGroups++ >= max)

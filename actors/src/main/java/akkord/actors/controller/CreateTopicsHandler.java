@@ -3,9 +3,6 @@ package akkord.actors.controller;
 import static akkord.actors.controller.Outcomes.refuse;
 
 import akkord.actors.controller.ControllerEvent.TopicsCreated;
-import akkord.protocol.config.IcebergTopics;
-import akkord.protocol.config.SchemaValidation;
-import akkord.protocol.config.SqlTableSettings;
 import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
@@ -15,7 +12,6 @@ import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
@@ -23,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Creates topics: names, counts, replicas and settings as Kafka checks them. */
@@ -85,27 +80,13 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
         }
 
         TopicImage create(NewTopic topic) {
-            if (SchemaValidation.isNamedIn(topic.config()))
-                Feature.SCHEMA_VALIDATION.refusalAt(state.featureLevel()).ifPresent(refusal -> {
-                    throw new RefusedException(refusal);
-                });
-            if (SqlTableSettings.isNamedIn(topic.config()))
-                Feature.SQL_TABLES.refusalAt(state.featureLevel()).ifPresent(refusal -> {
-                    throw new RefusedException(refusal);
-                });
             checkName(topic);
             TopicConfigSchema.validate(topic.config())
-                    .or(() -> IcebergTopics.isNamedIn(topic.config())
-                            ? Feature.ICEBERG_TABLES.refusalAt(state.featureLevel())
-                            : Optional.empty())
                     .or(() -> TieredTopics.validate(Map.of(), topic.config(), rules.settings()))
-                    .or(() -> TieredTopics.isEnabled(topic.config())
-                            ? Feature.TIERED_STORAGE.refusalAt(state.featureLevel())
-                            : Optional.empty())
                     .ifPresent(refusal -> {
                         throw new RefusedException(refusal);
                     });
-            RoutingChecks.check(topic.config(), partitionCount(topic), state.featureLevel());
+            RoutingChecks.check(topic.config(), partitionCount(topic));
             List<List<Integer>> replicas = topic.assignment().isEmpty() ? place(topic) : assigned(topic);
             QueueTopics.check(state, topic.name(), replicas.size(), topic.config());
             Set<Integer> live = state.liveNodes();

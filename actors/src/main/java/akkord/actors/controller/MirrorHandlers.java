@@ -12,9 +12,7 @@ import akkord.protocol.controller.ControllerCommand.TopicResults;
 import akkord.protocol.controller.MirrorStep;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
-import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.MirroredTopic;
@@ -45,9 +43,6 @@ final class MirrorHandlers {
     Decision<TopicResults> put(ControllerState state, PutMirror command) {
         MirrorImage mirror = command.mirror();
         return one(state, mirror.name(), () -> {
-            Feature.MIRRORS.refusalAt(state.featureLevel()).ifPresent(why -> {
-                throw new RefusedException(why);
-            });
             if (mirror.revision() == 0 && state.mirrors().containsKey(mirror.name()))
                 throw refuse(ErrorCode.TOPIC_ALREADY_EXISTS, "mirror " + mirror.name() + " already exists");
             if (mirror.revision() > 0 && existing(state, mirror.name()).revision() != mirror.revision())

@@ -5,7 +5,6 @@ import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.controller.ControllerCommand.MovePartitions;
 import akkord.protocol.controller.ControllerCommand.PartitionMove;
 import akkord.protocol.controller.ControllerCommand.PartitionsMoved;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.ReplicaGoals;
 import akkord.protocol.metadata.TopicImage;
@@ -30,15 +29,13 @@ final class MovePartitionsHandler implements CommandHandler<MovePartitions, Part
     @Override
     public Decision<PartitionsMoved> decide(ControllerState state, MovePartitions command) {
         BalanceSettings settings = BalanceSettings.of(rules.settings(), state.nodeConfig());
-        boolean allowed = !settings.paused()
-                && Feature.BALANCE.refusalAt(state.featureLevel()).isEmpty();
         Set<Integer> receivers = new HashSet<>(state.liveNodes());
         receivers.removeAll(settings.drained());
         ChangedPartitions changed = new ChangedPartitions(state);
         Leadership leadership = Leadership.now(state, rules, replicaRules);
         List<Boolean> made = new ArrayList<>();
         for (PartitionMove move : command.moves())
-            made.add(allowed && make(move, state, receivers, settings, leadership, changed));
+            made.add(!settings.paused() && make(move, state, receivers, settings, leadership, changed));
         if (changed.isEmpty()) return Decision.nothing(new PartitionsMoved(made, state.version()));
         return new Decision<>(
                 new PartitionsChanged(changed.changes(), "for balance"),

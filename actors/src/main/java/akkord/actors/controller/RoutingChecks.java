@@ -6,20 +6,16 @@ import akkord.protocol.config.RoutingRule;
 import akkord.protocol.config.RoutingSettings;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.metadata.Feature;
 import java.util.Map;
 
-/** Validates a topic's routing settings against each other, its partitions and the cluster's feature level. */
+/** Validates a topic's routing settings against each other and its partitions. */
 final class RoutingChecks {
 
     private RoutingChecks() {}
 
-    /** @throws RefusedException INVALID_CONFIG, or UNSUPPORTED_VERSION while older nodes would ignore the rule */
-    static void check(Map<String, String> config, int partitions, int featureLevel) {
+    /** @throws RefusedException INVALID_CONFIG */
+    static void check(Map<String, String> config, int partitions) {
         if (!config.containsKey(RoutingSettings.BY) && !config.containsKey(RoutingSettings.VALUES)) return;
-        Feature.ROUTING_RULES.refusalAt(featureLevel).ifPresent(refusal -> {
-            throw new RefusedException(refusal);
-        });
         RoutingRule rule;
         try {
             rule = RoutingRule.parse(RoutingSettings.of(config));

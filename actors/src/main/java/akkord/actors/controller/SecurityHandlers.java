@@ -13,7 +13,6 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.memory.core.StateKind;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.policy.HostPolicy;
 import akkord.protocol.policy.Policies;
 import akkord.protocol.security.Acl;
@@ -143,7 +142,7 @@ final class SecurityHandlers {
     private Decision<SecurityResults> decide(
             ControllerState state, SecurityChange change, List<SecurityResult> results) {
         if (change.equals(SecurityChange.NONE)) return unchanged(state, results);
-        Optional<Refusal> why = Feature.SECURITY.refusalAt(state.featureLevel()).or(() -> lackOfRoom(state, change));
+        Optional<Refusal> why = lackOfRoom(state, change);
         if (why.isPresent())
             return unchanged(state, Collections.nCopies(results.size(), SecurityResult.refused(why.get())));
         return new Decision<>(new SecurityChanged(change), new SecurityResults(results, state.version() + 1, false));

@@ -174,16 +174,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         }
         if (config == null && !core.isForgotten()) return new DecidedWrite<>(List.of(), () -> {}, isStopping);
         QueueDecision decision = core.decide(now());
-        return new DecidedWrite<>(
-                List.of(readableByAll(decision.events())), () -> run(decision.effects()), isStopping, confirms);
-    }
-
-    /** In a cluster that may have nodes of 0.3.0, only this keeper knows that it has closed the queue. */
-    private List<QueueEvent> readableByAll(List<QueueEvent> events) {
-        if (context.metadata().get().allows(Feature.QUEUE_CLOSING)) return events;
-        return events.stream()
-                .filter(event -> !(event instanceof QueueEvent.Closed))
-                .toList();
+        return new DecidedWrite<>(List.of(decision.events()), () -> run(decision.effects()), isStopping, confirms);
     }
 
     private void configure() {

@@ -22,11 +22,6 @@ public final class IcebergTopics {
 
     private IcebergTopics() {}
 
-    /** Whether any of these settings is set. Older nodes refuse their names. */
-    public static boolean isNamedIn(Map<String, String> config) {
-        return config.keySet().stream().anyMatch(name -> name.startsWith("akkord.iceberg."));
-    }
-
     /** Whether the topic may have a table to read, which may be switched off. */
     public static boolean hasTable(Map<String, String> config) {
         return config.containsKey(ENABLE);

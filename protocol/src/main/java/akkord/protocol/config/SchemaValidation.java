@@ -62,11 +62,6 @@ public record SchemaValidation(Rule keys, Rule values) {
                 new Rule(keys, OF_KEYS.strategyIn(config)), new Rule(values, OF_VALUES.strategyIn(config)));
     }
 
-    /** Whether any of these settings is set. Older nodes refuse their names. */
-    public static boolean isNamedIn(Map<String, String> config) {
-        return SETTINGS.stream().anyMatch(config::containsKey);
-    }
-
     static List<ConfigKey> configKeys() {
         return Stream.of(OF_KEYS, OF_VALUES).flatMap(Names::configKeys).toList();
     }

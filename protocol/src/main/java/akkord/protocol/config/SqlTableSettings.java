@@ -11,7 +11,7 @@ public final class SqlTableSettings {
 
     private SqlTableSettings() {}
 
-    /** Whether any of these settings is set. Older nodes refuse their names. */
+    /** Whether any of these settings is set. */
     public static boolean isNamedIn(Map<String, String> config) {
         return config.containsKey(COLUMNS) || config.containsKey(KEY) || config.containsKey(VIEW);
     }

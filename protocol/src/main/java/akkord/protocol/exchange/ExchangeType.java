@@ -29,9 +29,4 @@ public enum ExchangeType {
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
-
-    /** Whether RabbitMQ has this type only with a plug-in. */
-    public boolean isOfPlugin() {
-        return this == X_DELAYED_MESSAGE || this == X_CONSISTENT_HASH;
-    }
 }

@@ -209,13 +209,13 @@ public final class Controller implements Decider<ControllerEvent, ControllerStat
 
     private void publish(ControllerEvent event, ControllerState before, ControllerState after) {
         event.changedParts().removedNodes().forEach(subscribers::remove);
-        Deltas.of(event, after, nodeId).ifPresent(update -> subscribers.send(update, after.featureLevel()));
+        Deltas.of(event, after, nodeId).ifPresent(subscribers::send);
         decisionEvents.tell(event, before);
     }
 
     private void subscribe(Subscribe command, ControllerState state) {
         subscribers.add(command.nodeId(), command.subscriber());
-        subscribers.send(new MetadataUpdate.Whole(state.image(nodeId)), state.featureLevel(), command.subscriber());
+        subscribers.send(new MetadataUpdate.Whole(state.image(nodeId)), command.subscriber());
     }
 
     @Override

@@ -5,7 +5,6 @@ import akkord.protocol.controller.MetadataUpdate;
 import akkord.protocol.controller.MetadataUpdate.Part;
 import akkord.protocol.controller.UpdatePacking;
 import akkord.protocol.controller.UpdateParts;
-import akkord.protocol.metadata.Feature;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -38,19 +37,17 @@ final class Subscribers {
         byNode.remove(node);
     }
 
-    void send(MetadataUpdate update, int featureLevel) {
-        send(update, featureLevel, byNode.values());
+    void send(MetadataUpdate update) {
+        send(update, byNode.values());
     }
 
-    void send(MetadataUpdate update, int featureLevel, ActorRef<MetadataUpdate> subscriber) {
-        send(update, featureLevel, List.of(subscriber));
+    void send(MetadataUpdate update, ActorRef<MetadataUpdate> subscriber) {
+        send(update, List.of(subscriber));
     }
 
     /** The local subscriber gets the update without packing. */
-    private void send(MetadataUpdate update, int featureLevel, Collection<ActorRef<MetadataUpdate>> to) {
-        int partBytesMax =
-                Feature.LARGE_METADATA.isAllowedAt(featureLevel) ? UpdateParts.PART_BYTES_MAX : Integer.MAX_VALUE;
-        for (MetadataUpdate each : UpdateParts.cut(update, partBytesMax)) {
+    private void send(MetadataUpdate update, Collection<ActorRef<MetadataUpdate>> to) {
+        for (MetadataUpdate each : UpdateParts.cut(update, UpdateParts.PART_BYTES_MAX)) {
             MetadataUpdate packed = null;
             for (ActorRef<MetadataUpdate> subscriber : to) {
                 boolean isHere = subscriber.path().address().hasLocalScope();

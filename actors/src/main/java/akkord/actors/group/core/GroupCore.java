@@ -3,7 +3,6 @@ package akkord.actors.group.core;
 import akkord.actors.group.core.streams.StreamsCoordination;
 import akkord.actors.group.core.streams.TaskAssignor;
 import akkord.protocol.config.GroupConfigs;
-import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupPhase;
@@ -13,15 +12,12 @@ import akkord.protocol.group.GroupType;
 import akkord.protocol.group.StreamsDescribed;
 import akkord.protocol.group.StreamsHeartbeat;
 import akkord.protocol.group.StreamsHeartbeatSeen;
-import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.transaction.TransactionMarker;
 import akkord.protocol.transaction.TransactionReply;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -206,16 +202,8 @@ public final class GroupCore {
         boolean isOther = state.type() != GroupType.STREAMS && state.phase() != GroupPhase.EMPTY;
         if (isOther || state.type() == GroupType.SHARE)
             out.answer(to, StreamsHeartbeatSeen.refused(GroupRefusals.notOfStreams()));
-        else
-            streamsRefusal().ifPresentOrElse(why -> out.answer(to, StreamsHeartbeatSeen.refused(why)), () -> streams()
-                    .heartbeat(heartbeat, to, nowMillis));
+        else streams().heartbeat(heartbeat, to, nowMillis);
         return out.drain();
-    }
-
-    /** An older node could not coordinate a streams group that moves to it. */
-    private Optional<Refusal> streamsRefusal() {
-        return Feature.STREAMS_GROUPS.refusalAt(
-                FeatureLevel.inUse(metadata.get().nodes().values()));
     }
 
     public List<GroupEffect> describeStreams(Consumer<StreamsDescribed> to) {

@@ -326,7 +326,7 @@ public final class QueueCore {
 
     private void onCount(Consumer<KeeperReply> to, long nowMillis) {
         advance(nowMillis);
-        out.answer(to, new KeeperReply.Counted(state.counts(), state.backlog().readyBytes()));
+        out.answer(to, new KeeperReply.Counted(state.counts()));
     }
 
     private void onPurge(long end, Consumer<KeeperReply> to, long nowMillis) {

@@ -42,8 +42,7 @@ public sealed interface KeeperReply extends KeeperMessage {
      */
     record Position(long start, long end, int leaderEpoch, boolean isFull) implements KeeperReply {}
 
-    /** @param readyBytes in the bodies of the ready messages; 0 unless the queue limits them */
-    record Counted(QueueCounts counts, long readyBytes) implements KeeperReply {}
+    record Counted(QueueCounts counts) implements KeeperReply {}
 
     /** A write may store this much. It is less than requested only if the queue is full. */
     record Room(long messages, long bodyBytes) implements KeeperReply {}
@@ -59,7 +58,7 @@ public sealed interface KeeperReply extends KeeperMessage {
     /**
      * @param offsets the unfinished messages from the requested offset to {@code below}, in the stored form of {@code OffsetSet}
      * @param isLast whether the keeper knows no later message
-     * @param leaderEpoch of the leader that reported last; missing below feature level 5
+     * @param leaderEpoch of the leader that reported last
      */
     record Unfinished(byte[] offsets, long below, boolean isLast, int leaderEpoch) implements KeeperReply {
 

@@ -11,7 +11,6 @@ import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.door.stomp.subscription.SubscriptionContext;
 import akkord.protocol.door.stomp.subscription.Subscriptions;
 import akkord.protocol.memory.NodeMemory;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.MessageHeaders;
 import java.util.ArrayList;
@@ -25,14 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class Session {
 
     private final SubscriptionContext context;
-    private final MetadataCache metadata;
     private final Sender sender;
     private final Subscriptions subscriptions;
     private final Transactions transactions;
 
     Session(SubscriptionContext context, String user, MetadataCache metadata, long transactionBytesMax) {
         this.context = context;
-        this.metadata = metadata;
         sender = new Sender(
                 context.declarations(),
                 user,
@@ -57,7 +54,7 @@ final class Session {
         boolean isInTransaction = frame.header(Transactions.HEADER) != null;
         return switch (frame.command()) {
             case CONNECT, STOMP -> throw StompException.outOfOrder("the connection is established already");
-            case SEND -> isInTransaction ? hold(frame, () -> sender.check(frame)) : send(frame, receipt, true);
+            case SEND -> isInTransaction ? hold(frame, () -> sender.check(frame)) : send(frame, receipt);
             case ACK, NACK ->
                 isInTransaction
                         ? hold(frame, () -> subscriptions.checkAcknowledgements(List.of(frame)))
@@ -71,10 +68,9 @@ final class Session {
         };
     }
 
-    /** @param sendsReceipt false in a transaction, whose COMMIT has the receipt; an error still names it */
-    private List<Step> send(Frame frame, @Nullable String receipt, boolean sendsReceipt) {
+    private List<Step> send(Frame frame, @Nullable String receipt) {
         List<Step> steps = openReplyQueue(frame, receipt);
-        steps.add(new Step(receipt, sendsReceipt, frame.heapBytes(), false, () -> sender.send(frame, replyTo(frame))));
+        steps.add(new Step(receipt, true, frame.heapBytes(), false, () -> sender.send(frame, replyTo(frame))));
         return steps;
     }
 
@@ -98,6 +94,7 @@ final class Session {
         return replyTo == null ? null : subscriptions.replyQueue(replyTo);
     }
 
+    /** @param sendsReceipt false in a transaction, whose COMMIT has the receipt; an error still names it */
     private Step acknowledge(Frame frame, @Nullable String receipt, boolean sendsReceipt) {
         return new Step(receipt, sendsReceipt, frame.heapBytes(), false, () -> subscriptions.acknowledge(frame));
     }
@@ -116,15 +113,14 @@ final class Session {
                 .filter(frame -> frame.command() == Command.ACK || frame.command() == Command.NACK)
                 .toList();
         subscriptions.checkAcknowledgements(acknowledgements);
-        boolean isAtomic = metadata.image().allows(Feature.QUEUE_COMMITS);
         List<Frame> sends =
                 frames.stream().filter(frame -> frame.command() == Command.SEND).toList();
-        Map<Boolean, List<Frame>> byQueue = acknowledgements.stream()
-                .collect(Collectors.partitioningBy(frame -> isAtomic && subscriptions.isOfQueue(frame)));
+        Map<Boolean, List<Frame>> byQueue =
+                acknowledgements.stream().collect(Collectors.partitioningBy(subscriptions::isOfQueue));
         List<Frame> ofQueues = byQueue.getOrDefault(true, List.of());
         List<Step> steps = new ArrayList<>();
-        for (Frame frame : sends) steps.addAll(isAtomic ? prepare(frame, receipt) : send(frame, receipt, false));
-        boolean commits = isAtomic && (!ofQueues.isEmpty() || !sends.isEmpty());
+        for (Frame frame : sends) steps.addAll(prepare(frame, receipt));
+        boolean commits = !ofQueues.isEmpty() || !sends.isEmpty();
         steps.add(new Step(
                 receipt,
                 false,

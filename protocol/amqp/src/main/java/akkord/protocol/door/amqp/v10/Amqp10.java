@@ -1,7 +1,6 @@
 package akkord.protocol.door.amqp.v10;
 
 import akkord.protocol.memory.MemoryBudget;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.net.DoorConnection;
 import akkord.protocol.net.DoorPort;
 import akkord.protocol.services.node.NodeServices;
@@ -40,6 +39,6 @@ public final class Amqp10 {
     }
 
     boolean hasDefaultDeadLetters() {
-        return settings.hasDefaultDeadLetters() && services.metadata().image().allows(Feature.CONSUMER_LIMITS);
+        return settings.hasDefaultDeadLetters();
     }
 }

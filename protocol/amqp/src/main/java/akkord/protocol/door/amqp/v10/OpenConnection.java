@@ -192,7 +192,7 @@ final class OpenConnection implements Connection {
                         node.settings.links(),
                         memory,
                         found,
-                        node::hasDefaultDeadLetters,
+                        node.hasDefaultDeadLetters(),
                         container,
                         login.caller().principal()),
                 node.settings.linksMax());

@@ -11,7 +11,6 @@ import akkord.protocol.grpc.v1.ExchangeAdmin;
 import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.Security;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
@@ -49,8 +48,6 @@ final class DefinitionImport {
         List<String> problems = new ArrayList<>(wanted.leftOut);
         checkReferences(call, file, wanted, problems);
         checkQueues(call, wanted, problems);
-        if (wanted.policies.size() + wanted.users.size() + wanted.permissions.size() > 0)
-            Feature.POLICIES.refusalAt(call.image().featureLevel()).ifPresent(why -> problems.add(why.message()));
         if (!problems.isEmpty())
             throw ApiError.badRequest("nothing was imported; `akkord queue import` can leave parts out: "
                     + problems.stream().limit(PROBLEMS_SHOWN_MAX).collect(Collectors.joining("; ")));

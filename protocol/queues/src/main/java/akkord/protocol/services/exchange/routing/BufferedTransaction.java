@@ -10,7 +10,6 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.memory.MemoryAccount;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.security.QuotaKind;
@@ -198,15 +197,14 @@ final class BufferedTransaction implements Transaction {
         private long appendedBytes;
         private final List<QueueMessage> forSpace = new ArrayList<>(0);
         private final Set<String> spaceTopics = new HashSet<>(0);
-        private final boolean isAtomic = broker.context.metadata().image().allows(Feature.QUEUE_COMMITS);
 
         Commit(List<Publish> publishes, List<Append> appends, List<Settle> settlements) {
             this.publishes = publishes;
             for (Publish each : publishes) check(each, true);
-            for (Publish each : publishes) inWork.add(isAtomic ? plan(each) : Set.of());
+            for (Publish each : publishes) inWork.add(plan(each));
             planAppends(appends);
             for (Settle each : settlements)
-                if (!isAtomic || !work.settle(each.consumer, each.ids, each.outcome)) otherSettlements.add(each);
+                if (!work.settle(each.consumer, each.ids, each.outcome)) otherSettlements.add(each);
         }
 
         CompletionStage<List<Routed>> run() {
@@ -308,7 +306,7 @@ final class BufferedTransaction implements Transaction {
                     .map(Settle::consumer)
                     .distinct()
                     .map(consumer -> consumer.settle(List.of(), Outcome.ACK));
-            return isAtomic ? all(Stream.concat(room, consumers)) : completedFuture(null);
+            return all(Stream.concat(room, consumers));
         }
 
         private CompletionStage<Void> publishRest() {

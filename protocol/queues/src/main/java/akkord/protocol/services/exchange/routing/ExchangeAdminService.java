@@ -39,7 +39,6 @@ import akkord.protocol.grpc.v1.PolicyDefinition;
 import akkord.protocol.grpc.v1.PublishToExchangeRequest;
 import akkord.protocol.grpc.v1.PublishToExchangeResponse;
 import akkord.protocol.grpc.v1.SetPolicyResponse;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.queue.QueueName;
@@ -219,10 +218,9 @@ public final class ExchangeAdminService implements ExchangeAdmin {
                 });
     }
 
-    /** Empty below feature level 5, because 0.3.0 could not read a backup that names the groups. */
+    /** The share group that holds the position of each binding from a topic. */
     private CompletionStage<Map<Binding, String>> forwarderGroups(String host) {
         MetadataImage image = broker.get().context.metadata().image();
-        if (!image.allows(Feature.SNAPSHOTS)) return completedFuture(Map.of());
         return broker.get().read(topology -> topology.links()
                 .filter(link -> link.host().equals(host)
                         && link.binding().source().kind() == Endpoint.Kind.TOPIC
@@ -255,8 +253,7 @@ public final class ExchangeAdminService implements ExchangeAdmin {
         MetadataImage image = node.context.metadata().image();
         for (NodeImage each : new TreeMap<>(image.nodes()).values()) {
             boolean isHere = each.id() == node.context.nodeId();
-            if (!isHere && (in.getThisNodeOnly() || !each.status().serves() || !image.allows(Feature.EXCHANGES)))
-                continue;
+            if (!isHere && (in.getThisNodeOnly() || !each.status().serves())) continue;
             all = all.thenCombine(
                     isHere ? completedFuture(connectionsOf(node)) : connectionsOf(each),
                     (some, more) -> some.toBuilder()

@@ -16,7 +16,6 @@ import akkord.protocol.exchange.Instance;
 import akkord.protocol.exchange.TopologyRules;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.EventLoops;
@@ -399,9 +398,8 @@ final class MessageRouting {
         if (id == null) return appendToTopic(topics, name, partition, record);
         if (record.valueOrEmpty().isEmpty() && record.headers().contains(TOMBSTONE))
             record = new LogRecord(record.key(), null, record.headers()).withoutHeader(TOMBSTONE.name());
-        MetadataImage image = context.metadata().image();
-        TopicImage topic = image.topic(name).orElse(null);
-        if (topic == null || !image.allows(Feature.QUEUE_COPIES)) return appendToTopic(topics, name, partition, record);
+        TopicImage topic = context.metadata().image().topic(name).orElse(null);
+        if (topic == null) return appendToTopic(topics, name, partition, record);
         // A source's copies stay in one partition, and so in order, when another node takes over.
         OptionalInt chosen = partition.isPresent()
                 ? OptionalInt.of(

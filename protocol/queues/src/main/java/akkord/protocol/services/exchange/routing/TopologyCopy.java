@@ -17,7 +17,6 @@ import akkord.protocol.exchange.TopologyChange;
 import akkord.protocol.exchange.TopologyReply;
 import akkord.protocol.exchange.TopologyRequest;
 import akkord.protocol.exchange.TopologyRules;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.exchange.core.Router;
 import akkord.protocol.time.Stages;
@@ -112,9 +111,6 @@ final class TopologyCopy {
     /** Completes when the change counts on every node. It is repeated while the controller moves. */
     CompletionStage<Void> change(TopologyChange change) {
         return attempt(() -> {
-            require(Feature.EXCHANGES);
-            if (change instanceof TopologyChange.AddExchange added
-                    && added.exchange().type().isOfPlugin()) require(Feature.PLUGIN_EXCHANGES);
             TopologyRules.checkForm(change);
             TopologyRequest request = new TopologyRequest.Change(change);
             return Stages.retry(
@@ -150,7 +146,6 @@ final class TopologyCopy {
 
     private <T> CompletionStage<T> enqueue(Supplier<? extends CompletionStage<T>> call) {
         return attempt(() -> {
-            require(Feature.EXCHANGES);
             if (isStopped) throw unavailable();
             CompletableFuture<CompletionStage<T>> started = new CompletableFuture<>();
             waiting.incrementAndGet();
@@ -246,12 +241,6 @@ final class TopologyCopy {
                 else waiters.remove().result.completeExceptionally(unavailable());
             }
         }
-    }
-
-    private void require(Feature feature) {
-        feature.refusalAt(context.metadata().image().featureLevel()).ifPresent(refusal -> {
-            throw new RefusedException(refusal);
-        });
     }
 
     private String process() {

@@ -28,7 +28,6 @@ import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.QueueSummary;
 import akkord.protocol.grpc.v1.RedriveQueueRequest;
 import akkord.protocol.grpc.v1.RedriveQueueResponse;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.policy.HostPolicy;
 import akkord.protocol.policy.Policies;
@@ -97,12 +96,9 @@ public final class QueueAdminService implements QueueAdmin {
 
     @Override
     public CompletionStage<AlterQueueResponse> alter(AlterQueueRequest in) {
-        Feature.POLICIES
-                .refusalAt(metadata.image().featureLevel())
-                .or(() -> QueueName.refusal(in.getName()))
-                .ifPresent(refusal -> {
-                    throw new RefusedException(refusal);
-                });
+        QueueName.refusal(in.getName()).ifPresent(refusal -> {
+            throw new RefusedException(refusal);
+        });
         return alter.apply(in).thenApply(queue -> AlterQueueResponse.newBuilder()
                 .setQueue(QueueProtos.summary(queue))
                 .build());

@@ -11,8 +11,6 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.RedriveQueueRequest;
 import akkord.protocol.grpc.v1.RedriveQueueResponse;
-import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.Deaths;
 import akkord.protocol.queue.Outcome;
@@ -57,7 +55,6 @@ final class Redrive {
     private final Subscription consumer;
     private final PulledMessages pulled;
     private final String hostName;
-    private final boolean mayIdentifyCopies;
 
     /** Empty if the source is a temporary queue. */
     private final Optional<TopicId> sourceTopic;
@@ -79,9 +76,7 @@ final class Redrive {
         this.host = host;
         this.consumer = consumer;
         pulled = new PulledMessages(consumer, caller.memory());
-        MetadataImage image = caller.metadata().image();
-        mayIdentifyCopies = image.allows(Feature.QUEUE_COPIES);
-        sourceTopic = image.topic(source.queue().topic()).map(TopicImage::id);
+        sourceTopic = caller.metadata().image().topic(source.queue().topic()).map(TopicImage::id);
         hostName = new QueueConfig(source.queue().name(), source.queue().options()).host();
         sought = new TreeSet<>(request.getIdsList());
         unseen = source.counts().ready();
@@ -195,10 +190,7 @@ final class Redrive {
             boolean isAtomic = sourceTopic.isPresent() && !found.queue().topic().isEmpty();
             for (Letter letter : letters)
                 work.publishToQueue(
-                        target,
-                        isAtomic || !mayIdentifyCopies
-                                ? letter.revived
-                                : letter.revived.asCopy(letter.delivery.redriveId(source)));
+                        target, isAtomic ? letter.revived : letter.revived.asCopy(letter.delivery.redriveId(source)));
             // A commit would settle before a temporary queue has the messages.
             if (found.queue().topic().isEmpty())
                 return work.commit()

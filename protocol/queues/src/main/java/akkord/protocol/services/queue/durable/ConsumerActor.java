@@ -12,7 +12,6 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.queue.Outcome;
 import akkord.protocol.queue.consumer.ConsumerCore;
@@ -154,7 +153,7 @@ final class ConsumerActor extends AbstractBehavior<ConsumerActor.Message> {
                 options.exclusive(),
                 options.priority(),
                 handle.joined);
-        if (context.metadata().image().allows(Feature.QUEUE_RESERVATIONS)) core.reportGrants();
+        core.reportGrants();
     }
 
     @Override

@@ -116,7 +116,10 @@ final class DurableSession implements Queues {
         });
     }
 
-    /** A client learns of the refusal. The node's own copy is refused only below feature level 5. Its dead letter then counts as the copy, and the source repeats it until then. */
+    /**
+     * Dead-letters the messages that a full queue has refused. A client learns of the refusal. If the node's own copy was refused, its
+     * dead letter counts as the copy, and the source repeats the copy until that is written.
+     */
     private CompletionStage<Void> deadLetter(StoredQueue queue, List<QueueMessage> refused, Throwable full) {
         CopyId id = refused.get(0).copyId();
         if (id != null)

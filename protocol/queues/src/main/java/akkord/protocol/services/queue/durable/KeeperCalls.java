@@ -67,11 +67,9 @@ final class KeeperCalls {
     }
 
     CompletionStage<QueueCounts> count(StoredQueue queue) {
-        return measure(queue).thenApply(KeeperReply.Counted::counts);
-    }
-
-    CompletionStage<KeeperReply.Counted> measure(StoredQueue queue) {
-        return catchUp(queue).thenCompose(end -> ask(queue, new KeeperRequest.Count(), KeeperReply.Counted.class));
+        return catchUp(queue)
+                .thenCompose(end -> ask(queue, new KeeperRequest.Count(), KeeperReply.Counted.class))
+                .thenApply(KeeperReply.Counted::counts);
     }
 
     <T> CompletionStage<T> retrying(StoredQueue queue, Supplier<CompletionStage<T>> attempt) {

@@ -11,7 +11,6 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicId;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueChange;
@@ -91,9 +90,7 @@ final class QueueCatalog {
         QueueName.refusal(name).ifPresent(QueueCatalog::refuse);
         if (options.kind() != QueueOptions.Kind.DURABLE)
             throw new RefusedException(ErrorCode.INVALID_CONFIG, "a durable queue cannot be exclusive or temporary");
-        boolean storesType = context.metadata().image().allows(Feature.QUORUM_DEFAULTS);
-        QueueConfig wanted =
-                new QueueConfig(name, storesType ? options : options.withArgument(QueueOptions.TYPE_ARGUMENT, null));
+        QueueConfig wanted = new QueueConfig(name, options);
         return find(name)
                 .<CompletionStage<StoredQueue>>map(CompletableFuture::completedFuture)
                 .orElseGet(() -> create(wanted))

@@ -10,11 +10,9 @@ import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.Transaction;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.partition.EventLoops;
 import akkord.protocol.queue.CopyId;
-import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.KeeperReply;
 import akkord.protocol.queue.keeper.KeeperRequest;
 import akkord.protocol.services.client.Appender;
@@ -135,7 +133,6 @@ final class QueueWriter {
      */
     private CompletionStage<Room> room(StoredQueue queue, Room wanted, CompletionStage<Long> end) {
         if (!queue.options().rejectsWhenFull()) return CompletableFuture.completedFuture(Room.UNLIMITED);
-        if (!context.metadata().image().allows(Feature.QUEUE_RESERVATIONS)) return unreservedRoom(queue);
         long write = ThreadLocalRandom.current().nextLong();
         KeeperRequest request = new KeeperRequest.ReserveRoom(write, wanted.messages, wanted.bodyBytes);
         return keepers.catchUp(queue)
@@ -150,19 +147,6 @@ final class QueueWriter {
                                         queue, new KeeperRequest.ReleaseRoom(write, offset), KeeperReply.Done.class));
                     return new Room(room.messages(), room.bodyBytes());
                 });
-    }
-
-    /** Returns how much more the queue accepts. Other nodes may use the same room at the same time. */
-    private CompletionStage<Room> unreservedRoom(StoredQueue queue) {
-        QueueOptions options = queue.options();
-        return keepers.measure(queue)
-                .thenApply(now -> new Room(
-                        options.lengthMax() == QueueOptions.NONE
-                                ? Long.MAX_VALUE
-                                : options.lengthMax() - now.counts().ready(),
-                        options.bytesMax() == QueueOptions.NONE
-                                ? Long.MAX_VALUE
-                                : options.bytesMax() - now.readyBytes()));
     }
 
     /**
@@ -248,9 +232,7 @@ final class QueueWriter {
 
     private LogRecord record(StoredQueue queue, QueueMessage message) {
         CopyId id = message.copyId();
-        return id != null && context.metadata().image().allows(Feature.QUEUE_COPIES)
-                ? record(message).withHeader(id.header(queue.id()))
-                : record(message);
+        return id != null ? record(message).withHeader(id.header(queue.id())) : record(message);
     }
 
     /** Drops the header of a copy, which only the node may set. */

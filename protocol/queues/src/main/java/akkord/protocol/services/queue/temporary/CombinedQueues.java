@@ -7,7 +7,6 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.Instance;
 import akkord.protocol.grpc.v1.AlterQueueRequest;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.QueueConfig;
@@ -61,7 +60,7 @@ public final class CombinedQueues implements Queues {
                 .orElseGet(() -> refused(QueueHost.unknown(name)));
     }
 
-    /** Fails if the temporary queue of that name would refuse the messages now. Needs {@link Feature#QUEUE_COMMITS}. */
+    /** Fails if the temporary queue of that name would refuse the messages now. */
     public CompletionStage<Void> checkRoom(String name, List<QueueMessage> messages) {
         return find(name)
                 .thenCompose(found ->
@@ -70,7 +69,7 @@ public final class CombinedQueues implements Queues {
                                 : temporary.checkRoom(name, messages));
     }
 
-    /** Changes a temporary queue's own options. Needs {@link Feature#POLICIES}. */
+    /** Changes a temporary queue's own options. */
     public CompletionStage<QueueInfo> alterTemporary(AlterQueueRequest change) {
         return temporary.alter(change);
     }
@@ -84,20 +83,7 @@ public final class CombinedQueues implements Queues {
 
     @Override
     public CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
-        // Programs of 0.3.0 may already send this argument, so it is ignored and not refused.
-        if (options.consumerTimeoutMillis() != QueueOptions.NONE
-                && !metadata.image().allows(Feature.CONSUMER_LIMITS))
-            return declare(
-                    name,
-                    options.toBuilder().consumerTimeoutMillis(QueueOptions.NONE).build());
-        // A node of 0.3.0 would compare declarations by that argument.
-        if (options.arguments().containsKey(QueueOptions.INERT_ARGUMENT)
-                && !metadata.image().allows(Feature.POLICIES))
-            return declare(name, options.withArgument(QueueOptions.INERT_ARGUMENT, null));
-        if (options.kind() == QueueOptions.Kind.DURABLE)
-            return options.autoDelete() && !metadata.image().allows(Feature.QUEUE_CLOSING)
-                    ? declare(name, QueueArguments.inMemory(options))
-                    : declareDurable(name, options);
+        if (options.kind() == QueueOptions.Kind.DURABLE) return declareDurable(name, options);
         return temporaryRefusal(name, options)
                 .map(CombinedQueues::<QueueInfo>refused)
                 .orElseGet(() -> temporary.declare(name, options));
@@ -115,7 +101,6 @@ public final class CombinedQueues implements Queues {
 
     @Override
     public CompletionStage<List<QueueInfo>> list() {
-        if (!metadata.image().allows(Feature.TEMPORARY_QUEUES)) return durable.list();
         return temporary.list().thenCombine(durable.list(), (inMemory, stored) -> {
             Map<String, QueueInfo> byName = new TreeMap<>();
             inMemory.forEach(queue -> byName.put(queue.name(), queue));
@@ -159,7 +144,7 @@ public final class CombinedQueues implements Queues {
     private Queues kindOf(String name) {
         boolean isGenerated = GeneratedNames.node(name).isPresent();
         if (!isGenerated && (isDurable(name) || QueueName.refusal(name).isPresent())) return durable;
-        return metadata.image().allows(Feature.TEMPORARY_QUEUES) ? temporary : durable;
+        return temporary;
     }
 
     public boolean isDurable(String name) {
@@ -183,9 +168,7 @@ public final class CombinedQueues implements Queues {
         if (options.hasOrderOptions()) return Optional.of(QueueHost.NO_ORDER);
         MetadataImage image = metadata.image();
         String topic = QueueName.topic(name);
-        return Feature.TEMPORARY_QUEUES
-                .refusalAt(image.featureLevel())
-                .or(() -> QueueName.refusal(name))
+        return QueueName.refusal(name)
                 .or(() -> QueueConfig.refusal(topic, 1, new QueueConfig(name, options).topicConfig()))
                 .or(() -> isDurable(name) ? Optional.of(taken(name, "a durable queue")) : Optional.empty())
                 .or(() -> image.topic(topic).map(existing -> taken(name, "a topic")));

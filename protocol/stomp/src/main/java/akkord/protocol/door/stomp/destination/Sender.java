@@ -7,8 +7,6 @@ import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.UserIds;
-import akkord.protocol.services.client.BrokerFailure;
-import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.queue.QueueMessage;
 import com.google.protobuf.ByteString;
@@ -62,7 +60,9 @@ public final class Sender {
         CompletionStage<Void> written = toTopic(destination, frame, message);
 
         return destination instanceof Destination.Routed routed
-                ? written.thenCombine(toBindings(routed, message), (stored, copies) -> stored)
+                ? written.thenCombine(
+                        host.call(opened -> opened.publishBesideTopic(routed.topic(), message)),
+                        (stored, copies) -> stored)
                 : written;
     }
 
@@ -124,14 +124,6 @@ public final class Sender {
 
         OptionalInt partition = destination instanceof Destination.Log ? partition(frame) : OptionalInt.empty();
         return topics.send((Destination.InTopic) destination, partition, message.record(), frame.heapBytes());
-    }
-
-    /** A cluster whose feature level is too low has no bindings. */
-    private CompletionStage<Routed> toBindings(Destination.Routed to, QueueMessage message) {
-        return host.call(opened -> opened.publishBesideTopic(to.topic(), message))
-                .exceptionallyCompose(failure -> BrokerFailure.of(failure).kind() == BrokerFailure.Kind.NOT_IMPLEMENTED
-                        ? CompletableFuture.completedFuture(Routed.UNROUTABLE)
-                        : CompletableFuture.failedFuture(failure));
     }
 
     private static @Nullable String key(Destination destination, Frame send) {

@@ -7,7 +7,6 @@ import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.roster.ClientReport;
-import akkord.protocol.services.client.BrokerFailure;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.exchange.Connection;
@@ -76,10 +75,7 @@ public final class SessionHost {
                 (found, failure) -> {
                     host = found;
                     if (failure == null) return found.queues();
-                    // A cluster whose feature level is too low has no virtual hosts.
-                    boolean isUnknown = CallFailure.of(failure).code() == Status.Code.NOT_FOUND
-                            || BrokerFailure.of(failure).kind() == BrokerFailure.Kind.NOT_IMPLEMENTED;
-                    if (!isUnknown) throw CallFailure.of(failure);
+                    if (CallFailure.of(failure).code() != Status.Code.NOT_FOUND) throw CallFailure.of(failure);
                     if (!refusesUnknown) return client.queues();
                     throw new StompException(
                             Status.Code.NOT_FOUND,

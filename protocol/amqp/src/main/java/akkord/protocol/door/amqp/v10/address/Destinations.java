@@ -16,7 +16,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +33,9 @@ public final class Destinations {
     /** The queues that have existed at their last use. */
     private final Set<String> known = ConcurrentHashMap.newKeySet(2);
 
-    private final BooleanSupplier hasDefaultDeadLetters;
+    private final boolean hasDefaultDeadLetters;
 
-    public Destinations(VirtualHost host, BooleanSupplier hasDefaultDeadLetters) {
+    public Destinations(VirtualHost host, boolean hasDefaultDeadLetters) {
         this.hasDefaultDeadLetters = hasDefaultDeadLetters;
         this.host = host;
     }
@@ -83,7 +82,7 @@ public final class Destinations {
         Queues queues = host.queues();
         if (options.kind() != QueueOptions.Kind.DURABLE
                 || name.equals(DefaultDeadLetters.QUEUE)
-                || !hasDefaultDeadLetters.getAsBoolean()) return queues.declare(name, options);
+                || !hasDefaultDeadLetters) return queues.declare(name, options);
         return queues.find(DefaultDeadLetters.QUEUE)
                 .thenCompose(found -> found.filter(queue -> queue.options().kind() == QueueOptions.Kind.DURABLE)
                                 .isPresent()

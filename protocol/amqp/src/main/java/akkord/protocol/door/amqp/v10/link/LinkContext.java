@@ -6,7 +6,6 @@ import akkord.protocol.door.amqp.v10.address.Destinations;
 import akkord.protocol.door.amqp.v10.codec.AmqpException;
 import akkord.protocol.services.exchange.VirtualHost;
 import com.google.common.hash.Hashing;
-import java.util.function.BooleanSupplier;
 import org.apache.qpid.protonj2.engine.Link;
 
 /**
@@ -32,7 +31,7 @@ public record LinkContext(
             LinkSettings settings,
             ConnectionMemory memory,
             VirtualHost host,
-            BooleanSupplier hasDefaultDeadLetters,
+            boolean hasDefaultDeadLetters,
             String container,
             String principal) {
         return new LinkContext(
