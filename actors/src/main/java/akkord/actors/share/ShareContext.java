@@ -6,11 +6,10 @@ import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.RecordKeys;
 import akkord.protocol.share.ShareKey;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * The dependencies shared by a node's keepers.
@@ -21,7 +20,7 @@ import java.util.function.Supplier;
  *     archived
  * @param delays finds delayed records, for groups that honour them
  * @param keys reads the ordering keys, for groups that have them
- * @param newLetterSeries gives a random number for a series of dead letters; empty below feature level 5
+ * @param newLetterSeries gives a random number for a series of dead letters
  */
 public record ShareContext(
         ShareSettings settings,
@@ -30,9 +29,9 @@ public record ShareContext(
         DeadLetters letters,
         DelayedRecords delays,
         RecordKeys keys,
-        Supplier<OptionalLong> newLetterSeries) {
+        LongSupplier newLetterSeries) {
 
-    /** For keepers whose groups honour no delay headers and have no order by key, and whose dead letters have no numbers. */
+    /** For keepers whose groups honour no delay headers and have no order by key. */
     public ShareContext(
             ShareSettings settings, Function<ShareKey, ShareLimits> limits, LongSupplier clock, DeadLetters letters) {
         this(
@@ -43,6 +42,6 @@ public record ShareContext(
                 (partition, from, recordsMax) ->
                         CompletableFuture.completedFuture(new DelayedRecords.Scan(from, List.of())),
                 (partition, from, source) -> CompletableFuture.completedFuture(new RecordKeys.Scan(from, List.of())),
-                OptionalLong::empty);
+                () -> ThreadLocalRandom.current().nextLong());
     }
 }

@@ -29,12 +29,10 @@ public final class AkkaSnapshotStore extends SnapshotStore {
     private final ReplicatedJournal journal = ReplicatedJournal.get(context().system());
     private final long startTimeoutMillis;
     private final int partBytes;
-    private final long operationBytesMax;
 
     public AkkaSnapshotStore(Config config) {
         startTimeoutMillis = config.getDuration("start-timeout").toMillis();
         partBytes = Math.toIntExact(config.getBytes("part-bytes"));
-        operationBytesMax = context().system().settings().config().getBytes("akkord.journal.operation-bytes-max");
     }
 
     private CompletableFuture<ReplicatedJournal> ready() {
@@ -83,15 +81,10 @@ public final class AkkaSnapshotStore extends SnapshotStore {
                 .thenCompose(bytes -> save(metadata, bytes)));
     }
 
-    /**
-     * The actor may move to an older node that cannot read parts. Until the newer formats are enabled, a snapshot is
-     * split only if it does not fit in one operation.
-     */
     private CompletableFuture<Void> save(SnapshotMetadata metadata, byte[] bytes) {
-        Operation.SaveSnapshot whole = operation(metadata, metadata.persistenceId(), bytes);
-        if (bytes.length <= partBytes) return submit(whole);
-        boolean inParts = journal.usesNewerForms() || whole.sizeBytes() > operationBytesMax;
-        return inParts ? saveInParts(metadata, bytes) : submit(whole);
+        return bytes.length <= partBytes
+                ? submit(operation(metadata, metadata.persistenceId(), bytes))
+                : saveInParts(metadata, bytes);
     }
 
     /** Saves the parts before the head, so a snapshot that can be found is complete. */

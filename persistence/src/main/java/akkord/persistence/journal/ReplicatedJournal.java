@@ -20,7 +20,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,6 @@ public final class ReplicatedJournal implements Extension {
     private final CompletableFuture<Void> leaderKnown = new CompletableFuture<>();
     private final CompletableFuture<ReplicatedJournal> ready = new CompletableFuture<>();
     private final Leadership leadership = new Leadership();
-    private volatile BooleanSupplier newerForms = () -> true;
     private boolean started;
     private boolean stopped;
     private @Nullable PeerCalls peers;
@@ -208,7 +206,7 @@ public final class ReplicatedJournal implements Extension {
             new EmptyIdSweep()
                     .sweepEvery(
                             settings.tuning().forgetInterval(),
-                            () -> isLeader() && usesNewerForms() ? serving() : null,
+                            () -> isLeader() ? serving() : null,
                             system.scheduler(),
                             system.dispatchers().lookup(DISPATCHER));
             leaderKnown.get(settings.tuning().startTimeout().toMillis(), TimeUnit.MILLISECONDS);
@@ -357,18 +355,6 @@ public final class ReplicatedJournal implements Extension {
             JournalAccess next = access();
             return next == null || next == now ? CompletableFuture.failedFuture(failure) : withFailover(asked);
         });
-    }
-
-    /**
-     * Sets the condition for storing formats that 0.1.0 cannot read: {@link Operation.Forget} and snapshots in parts.
-     * By default they are allowed.
-     */
-    public void useNewerFormsWhen(BooleanSupplier allowed) {
-        newerForms = allowed;
-    }
-
-    boolean usesNewerForms() {
-        return newerForms.getAsBoolean();
     }
 
     /** See {@link JournalAccess#read}. */

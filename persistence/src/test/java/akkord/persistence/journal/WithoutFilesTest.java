@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -86,11 +85,9 @@ class WithoutFilesTest {
     }
 
     @BesideOthers
-    void whatIsEmptyIsForgottenOnceNewerFormsAreAllowed() throws Exception {
+    void emptyIdsAreForgottenAlsoByANodeThatWasAway() throws Exception {
         String often = "akkord.journal.forget-interval = 100 ms\nakkord.snapshot-store.part-bytes = 1 KiB";
         cluster = JournalCluster.ofThree(folder, often);
-        AtomicBoolean allowed = new AtomicBoolean();
-        for (int id = 1; id <= 3; id++) cluster.node(id).journal().useNewerFormsWhen(allowed::get);
         int away = cluster.follower().id();
         cluster.kill(away);
         Node leader = cluster.leader();
@@ -98,11 +95,6 @@ class WithoutFilesTest {
             leader.write("w", "id" + id, 1, "x", "y");
             within(leader.journal().submit(new Operation.DeleteEvents("id" + id, Long.MAX_VALUE)));
         }
-        assertThat(leader.journal().state().empty()).hasSize(50);
-        assertThat(partsOfASnapshot(leader, 1))
-                .as("a node may go back to an older version")
-                .isZero();
-        allowed.set(true);
         Node back = cluster.start(away, Set.of(1, 2, 3), often);
         within(back.started());
         await("all to forget", () -> IntStream.rangeClosed(1, 3)

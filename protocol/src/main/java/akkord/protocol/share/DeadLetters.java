@@ -12,9 +12,9 @@ public interface DeadLetters {
     /**
      * Writes a record for each offset of {@code letters}, in order, or for a prefix of them. Never fails, and does not block.
      *
-     * @param numbers by which the topic recognizes repeated letters; null below feature level 5
+     * @param numbers by which the topic recognizes repeated letters
      */
-    CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters, @Nullable Numbers numbers);
+    CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters, Numbers numbers);
 
     /** The letters have consecutive numbers from {@code first} on. All earlier letters of the series are finished. */
     record Numbers(long series, long first) {}

@@ -1,7 +1,5 @@
 package akkord.protocol.share;
 
-import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.partition.LogReader.EpochEnd;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
@@ -14,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param end the first offset that cannot be read yet: the high watermark
  * @param leaderEpoch the leader's epoch
  * @param earlier where an earlier epoch ends in this log, if the keeper has asked for that, and otherwise {@link EpochEnd#UNKNOWN}. Null
- *     below feature level 5
+ *     if the keeper is not to compare its position with the log's leader epochs
  * @param wholeBatches stored batches that the member is sent whole, so that an acquisition which ends in one should take its rest too.
- *     Null if the leader names none. Keepers up to 0.3.0 ignore it
+ *     Null if the leader names none
  */
 public record ReadableLog(
         long start,
@@ -47,10 +45,5 @@ public record ReadableLog(
             for (OffsetRange batch : wholeBatches)
                 if (batch.first() <= offset && offset <= batch.last()) return batch.last();
         return offset;
-    }
-
-    /** Lets the keeper compare its position with the log's leader epochs, if all nodes can read the event of that. */
-    public ReadableLog checkedIfAllowed(MetadataImage image) {
-        return image.allows(Feature.SHARE_EPOCHS) ? with(EpochEnd.UNKNOWN) : this;
     }
 }

@@ -9,7 +9,6 @@ import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ServerRefusedException;
 import akkord.sharding.client.Servers;
 import io.grpc.Status;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,15 +43,11 @@ final class IdempotentWriter implements RecordWriter {
     /** A frozen leader closes no connection. The producer's own node learns of its successor in about this time. */
     private static final Duration LEADER_ANSWERS_WITHIN = Duration.ofSeconds(3);
 
-    /** How long records are sent unbatched before the node is asked again whether it takes batches. */
-    private static final Duration FALLBACK_FOR = Duration.ofSeconds(10);
-
     /** @param link null: the producer's own node @param alone a partition whose refusal by a schema must not refuse the others */
     private record Destination(@Nullable BatchLink link, String topic, OptionalInt alone) {}
 
     private final Failover cluster;
     private final Compression compression;
-    private final RoundWriter fallback;
     private final WritePlanner planner = new WritePlanner();
     private final LeaderLinks leaders = new LeaderLinks();
 
@@ -60,12 +55,10 @@ final class IdempotentWriter implements RecordWriter {
     private final Set<PartitionWrite> open = new LinkedHashSet<>();
 
     private @Nullable BatchLink own;
-    private Deadline fallbackEnd = Deadline.after(Duration.ZERO);
 
     IdempotentWriter(Failover cluster, Compression compression) {
         this.cluster = cluster;
         this.compression = compression;
-        this.fallback = new RoundWriter(cluster, compression);
     }
 
     @Override
@@ -74,10 +67,6 @@ final class IdempotentWriter implements RecordWriter {
         open.clear();
         Deadline settled = Deadline.after(SETTLED_WITHIN);
         for (List<PendingRecord> left = round; !left.isEmpty(); left = unfinished(left)) {
-            if (!fallbackEnd.isOver()) {
-                fallback.write(left);
-                return;
-            }
             try {
                 Failure unsettled = attempt(left);
                 if (unsettled == null) continue;
@@ -100,12 +89,7 @@ final class IdempotentWriter implements RecordWriter {
     private void failed(ServerRefusedException why) throws InterruptedException {
         endOwnStream();
         planner.expireAll();
-        if (why.code() != Status.Code.UNIMPLEMENTED) cluster.failed(why);
-        else {
-            Failover.LOG.log(Level.DEBUG, "Writing records instead of batches: {0}", why.getMessage());
-            open.clear();
-            fallbackEnd = Deadline.after(FALLBACK_FOR);
-        }
+        cluster.failed(why);
     }
 
     /**
@@ -210,7 +194,6 @@ final class IdempotentWriter implements RecordWriter {
     @Override
     public void close() {
         endOwnStream();
-        fallback.close();
         leaders.close();
     }
 }

@@ -2,7 +2,6 @@ package akkord.client;
 
 import akkord.client.ProducerRecord.Destination;
 import akkord.protocol.grpc.v1.Compression;
-import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
 import akkord.protocol.grpc.v1.ProducerMethods;
@@ -10,23 +9,20 @@ import akkord.protocol.grpc.v1.RecordPosition;
 import akkord.protocol.grpc.v1.Transaction;
 import akkord.sharding.client.AnswerStream;
 import akkord.sharding.client.ServerRefusedException;
-import akkord.sharding.client.Servers;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a round's records through one node, which batches them: one request for each destination, all in flight together. It serves
- * transactions, and clusters that take no batches. Outside a transaction a retry at another node may store records twice.
+ * Writes a round's records of a transaction through one node, which batches them: one request for each destination, all in flight
+ * together.
  */
 final class RoundWriter implements RecordWriter {
-
-    private static final String TOO_LARGE = "MESSAGE_TOO_LARGE";
 
     private final Failover cluster;
     private final Compression compression;
@@ -68,7 +64,7 @@ final class RoundWriter implements RecordWriter {
             while (!open.isEmpty()) attempt(open);
             cluster.succeeded();
         } catch (ServerRefusedException forGood) {
-            if (transaction != null) transactionFailure = forGood;
+            transactionFailure = forGood;
             throw forGood;
         }
     }
@@ -78,33 +74,26 @@ final class RoundWriter implements RecordWriter {
         try {
             for (Map.Entry<Destination, List<PendingRecord>> batch : open.entrySet())
                 send(request(batch.getKey(), batch.getValue()));
-            ServerRefusedException retriable = null;
-            for (Map.Entry<Destination, List<PendingRecord>> batch : open.entrySet()) {
+            for (Iterator<List<PendingRecord>> batches = open.values().iterator();
+                    batches.hasNext();
+                    batches.remove()) {
                 ProduceResponse answer = Failover.awaitAnswer(Objects.requireNonNull(stream));
-                ServerRefusedException refusal =
-                        answer.hasError() ? ServerRefusedException.of(answer.getError()) : null;
-                // a transactional request is deduplicated only if it is resent unchanged, along with all later
-                // requests
-                if (refusal != null && transaction != null) throw refusal;
+                // A request is deduplicated only if it is sent again unchanged, along with all later requests.
+                if (answer.hasError()) throw ServerRefusedException.of(answer.getError());
                 if (answer.hasTransaction()) transaction = answer.getTransaction();
-                batch.setValue(acknowledge(batch.getValue(), answer));
-                if (refusal == null) continue;
-                if (Servers.isAway(refusal)) retriable = refusal;
-                else refuse(batch.getValue(), answer.getError());
+                acknowledge(batches.next(), answer);
             }
-            if (retriable != null) throw retriable;
         } catch (ServerRefusedException refused) {
             endStream();
             cluster.failed(refused);
         }
-        open.values().removeIf(List::isEmpty);
     }
 
     private ProduceRequest request(Destination destination, List<PendingRecord> batch) {
         ProduceRequest.Builder request =
                 ProduceRequest.newBuilder().setTopic(destination.topic()).setCompression(compression);
         if (destination.partition() != null) request.setPartition(destination.partition());
-        if (transaction != null) request.setTransaction(transaction);
+        request.setTransaction(transaction());
         for (PendingRecord pending : batch) request.addRecords(pending.record().content());
         return request.build();
     }
@@ -114,36 +103,15 @@ final class RoundWriter implements RecordWriter {
         else stream.say(request);
     }
 
-    /** @return the records that were not written */
-    private static List<PendingRecord> acknowledge(List<PendingRecord> batch, ProduceResponse answer) {
-        if (answer.hasError() && answer.getPositionsCount() == 0) return batch;
-        List<PendingRecord> unwritten = new ArrayList<>();
+    private static void acknowledge(List<PendingRecord> batch, ProduceResponse answer) {
         for (int i = 0; i < batch.size(); i++) {
             PendingRecord pending = batch.get(i);
             RecordPosition at = answer.getPositions(i);
             String topic = pending.record().destination().topic();
-            if (answer.hasError() && at.getOffset() < 0) unwritten.add(pending);
-            else
-                pending.acknowledgement()
-                        .complete(new RecordMetadata(
-                                topic, at.getPartition(), at.getOffset(), Instant.ofEpochMilli(at.getTimestampMs())));
+            pending.acknowledgement()
+                    .complete(new RecordMetadata(
+                            topic, at.getPartition(), at.getOffset(), Instant.ofEpochMilli(at.getTimestampMs())));
         }
-        return unwritten;
-    }
-
-    /**
-     * Fails the refused records. If the request was refused as too large, only its largest records fail and the others
-     * stay in {@code batch}.
-     */
-    private static void refuse(List<PendingRecord> batch, Failure why) {
-        ServerRefusedException refusal = ServerRefusedException.of(why);
-        int fromBytes = why.getReason().equals(TOO_LARGE)
-                ? batch.stream().mapToInt(PendingRecord::bytes).max().orElse(0)
-                : 0;
-        Predicate<PendingRecord> isRefused = pending -> pending.bytes() >= fromBytes;
-        batch.stream().filter(isRefused).forEach(pending -> pending.acknowledgement()
-                .completeExceptionally(refusal));
-        batch.removeIf(isRefused);
     }
 
     @Override

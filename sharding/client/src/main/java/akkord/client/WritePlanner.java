@@ -31,7 +31,7 @@ final class WritePlanner {
     /**
      * Makes one write for each partition, and fails the records that cannot be written. No earlier write may be open.
      *
-     * @throws ServerRefusedException if the node is unavailable; with {@code UNIMPLEMENTED} if it cannot serve an idempotent producer
+     * @throws ServerRefusedException if the node is unavailable
      */
     List<PartitionWrite> plan(AkkordClient node, List<PendingRecord> records) throws InterruptedException {
         if (sequences != null && sequences.isWornOut()) sequences = null;
@@ -63,9 +63,7 @@ final class WritePlanner {
     }
 
     private static boolean concernsOnlyItsTopic(ServerRefusedException refused) {
-        return !Servers.isAway(refused)
-                && refused.code() != Status.Code.UNAUTHENTICATED
-                && refused.code() != Status.Code.UNIMPLEMENTED;
+        return !Servers.isAway(refused) && refused.code() != Status.Code.UNAUTHENTICATED;
     }
 
     private List<PartitionWrite> plan(AkkordClient node, String topic, List<PendingRecord> records)

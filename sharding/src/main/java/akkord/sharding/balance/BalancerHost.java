@@ -28,7 +28,6 @@ import akkord.protocol.controller.ControllerCommand.MovePartitions;
 import akkord.protocol.controller.ControllerCommand.PartitionMove;
 import akkord.protocol.controller.ControllerCommand.PartitionsMoved;
 import akkord.protocol.controller.ControllerCommand.TopicResults;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
@@ -134,7 +133,7 @@ public final class BalancerHost extends AbstractBehavior<BalancerHost.Command> {
         MetadataImage image = node.metadata().image();
         long now = SteadyTime.millis();
         nodes.observe(image, now);
-        if (image.controllerNode() != node.id() || !image.allows(Feature.BALANCE)) {
+        if (image.controllerNode() != node.id()) {
             balancer = null;
             return this;
         }

@@ -8,7 +8,6 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -111,8 +110,7 @@ public final class ServingCheck {
     CompletionStage<Void> await(long version, Collection<String> topics, Duration atMost) {
         long deadlineNanos = System.nanoTime() + atMost.toNanos();
         return metadata.await(image -> image.version() >= version, atMost).thenCompose(image -> {
-            if (image.nodes().size() < 2 || !FeatureLevel.allKnow(image.nodes().values(), Feature.SERVING_CHECK))
-                return CompletableFuture.completedFuture(null);
+            if (image.nodes().size() < 2) return CompletableFuture.completedFuture(null);
             Wait wait = new Wait(List.copyOf(topics), image, deadlineNanos);
             wait.round(BACKOFF.minMillis());
             return wait.done;
@@ -125,8 +123,7 @@ public final class ServingCheck {
      */
     CompletionStage<Void> awaitVersionOrExpiry(long version, ImageLease lease) {
         Collection<NodeImage> nodes = metadata.image().nodes().values();
-        if (nodes.size() < 2 || !FeatureLevel.allKnow(nodes, Feature.SERVING_CHECK))
-            return CompletableFuture.completedFuture(null);
+        if (nodes.size() < 2) return CompletableFuture.completedFuture(null);
         CompletableFuture<?>[] queries = nodes.stream()
                 .filter(node -> node.status() != NodeStatus.DOWN && !lease.isGone(node.id()))
                 .map(node -> awaitVersion(node, version, lease.duration()))

@@ -1,10 +1,7 @@
 package akkord.sharding.node;
 
-import akka.actor.typed.ActorSystem;
-import akkord.persistence.journal.ReplicatedJournal;
 import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.FeatureLevel;
-import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.sharding.data.DataFolder;
 import akkord.sharding.data.DataFolderException;
@@ -30,10 +27,6 @@ final class FeaturePlane {
 
     /** Null until it is certain that the folder belongs to this cluster. */
     private @Nullable DataFolder folder;
-
-    FeaturePlane(ActorSystem<?> system, MetadataCache metadata) {
-        ReplicatedJournal.get(system).useNewerFormsWhen(() -> metadata.image().allows(Feature.JOURNAL_CLEANUP));
-    }
 
     synchronized void registered(DataFolders data, MetadataImage image) {
         folder = data.own();

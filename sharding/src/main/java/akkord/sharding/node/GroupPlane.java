@@ -17,7 +17,6 @@ import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.event.ClusterEvents;
 import akkord.protocol.group.GroupAccess;
 import akkord.protocol.group.GroupCommand;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.DelayedRecords;
@@ -88,9 +87,7 @@ final class GroupPlane {
         this.metadata = metadata;
         this.controller = controller;
         this.large = new LargeMessages(
-                system,
-                "large-group-messages",
-                () -> metadata.image().nodes().size() > 1 && metadata.image().allows(Feature.LARGE_GROUP_MESSAGES));
+                system, "large-group-messages", () -> metadata.image().nodes().size() > 1);
         this.link = new GroupLink(system, config.getDuration("answer-timeout"), regions, large);
         this.shares = new SharePlane(
                 system,

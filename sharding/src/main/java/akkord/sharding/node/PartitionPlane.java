@@ -12,7 +12,6 @@ import akkord.actors.partition.Partition;
 import akkord.actors.partition.PartitionContext;
 import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.partition.LeaderLease;
@@ -92,11 +91,8 @@ final class PartitionPlane {
                         Duration.ofMillis(context.brokerSettings().now().retentionCheckIntervalMillis())),
                 TopicBudgets.NAME,
                 Partition.dispatcher());
-        Compactor compactor = Compactor.start(
-                context,
-                () -> cache.image().allows(Feature.COMPACTION)
-                        && BackupHolds.of(system).allowCompaction(),
-                queues::unsettled);
+        Compactor compactor =
+                Compactor.start(context, () -> BackupHolds.of(system).allowCompaction(), queues::unsettled);
         return new PartitionPlane(settings, context, reconciliation, compactor);
     }
 

@@ -9,13 +9,11 @@ import akkord.actors.queue.QueueSettings;
 import akkord.persistence.journal.ReplicatedJournal;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.domain.TopicId;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.TopicImage;
-import akkord.protocol.offsets.OffsetSet;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.queue.keeper.UnsettledOffsets;
@@ -79,9 +77,7 @@ final class QueuePlane {
 
     /** Asks a queue's keeper which messages compaction must keep. */
     CompletionStage<UnsettledOffsets> unsettled(TopicId queue) {
-        return metadata.image().allows(Feature.QUEUE_COMPACTION)
-                ? UnsettledOffsets.read(access(), queue)
-                : CompletableFuture.completedFuture(new UnsettledOffsets(new OffsetSet(), 0, -1));
+        return UnsettledOffsets.read(access(), queue);
     }
 
     void connect(ControllerAccess controller, CompletionStage<QueueServices> services) {

@@ -10,7 +10,6 @@ import akkord.actors.share.core.ShareLimits;
 import akkord.protocol.config.GroupConfig;
 import akkord.protocol.config.GroupConfigs;
 import akkord.protocol.domain.TopicIdPartition;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.order.OrderBy;
 import akkord.protocol.share.DeadLetter;
@@ -27,7 +26,6 @@ import akkord.sharding.share.ShareSharding;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -86,7 +84,7 @@ final class SharePlane {
                 this::copy,
                 this::scan,
                 this::scanKeys,
-                this::newLetterSeries);
+                () -> ThreadLocalRandom.current().nextLong());
         ShareSharding.start(system, (key, passivate) -> ShareKeeper.create(context, key, passivate));
         Duration interval = config.getDuration("dead-letters.sweep-interval");
         system.scheduler().scheduleWithFixedDelay(interval, interval, sweep::runIfFirst, system.executionContext());
@@ -143,15 +141,8 @@ final class SharePlane {
         reader.thenAccept(delays::complete);
     }
 
-    private CompletionStage<DeadLetters.Copied> copy(
-            ShareKey key, List<DeadLetter> some, DeadLetters.@Nullable Numbers numbers) {
+    private CompletionStage<DeadLetters.Copied> copy(ShareKey key, List<DeadLetter> some, DeadLetters.Numbers numbers) {
         return letters.thenCompose(written -> written.copy(key, some, numbers));
-    }
-
-    private OptionalLong newLetterSeries() {
-        return metadata.image().allows(Feature.QUEUE_COPIES)
-                ? OptionalLong.of(ThreadLocalRandom.current().nextLong())
-                : OptionalLong.empty();
     }
 
     /** Sets the writer of dead letters. Until it is available, dead letters wait. */

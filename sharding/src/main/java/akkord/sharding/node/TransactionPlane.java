@@ -75,7 +75,7 @@ final class TransactionPlane {
         this.config = effective.getConfig("akkord.transaction");
         this.inside = inside;
         this.markers = new MarkerWriter(inside.partitions(), inside.metadata());
-        this.link = new TransactionLink(system, inside.metadata(), config.getDuration("answer-timeout"), regions);
+        this.link = new TransactionLink(system, config.getDuration("answer-timeout"), regions);
         system.systemActorOf(markers.receive(), MarkerWriter.NAME, Props.empty());
         NodeStop.at(system, Step.CLOSE_DOORS, "requests of transactions", () -> {
             link.stop();

@@ -3,9 +3,6 @@ package akkord.sharding.schema;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akkord.actors.schema.PersistentRegistry;
-import akkord.protocol.domain.Refusal;
-import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metrics.Family;
 import akkord.protocol.metrics.Reporter;
 import akkord.protocol.schema.SchemaCache;
@@ -25,7 +22,6 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -115,11 +111,6 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
     @Override
     @SuppressWarnings("unchecked") // the registry answers each request with its type of reply, or refuses it
     public <R extends SchemaReply> CompletableFuture<R> ask(SchemaRequest.For<R> request) {
-        Optional<Refusal> tooEarly =
-                Feature.SCHEMA_REGISTRY.refusalAt(node.metadata().image().featureLevel());
-        if (tooEarly.isPresent())
-            return CompletableFuture.failedFuture(
-                    new SchemaException(SchemaError.NOT_ENABLED, tooEarly.get().message()));
         CompletableFuture<SchemaReply> reply = requests.incrementAndGet() <= requestsMax
                 ? sendWithRetries(request)
                 : CompletableFuture.completedFuture(unavailable("this node has " + requestsMax
@@ -166,8 +157,6 @@ public final class RegistryLink implements SchemaRegistry, Reporter {
 
     @Override
     public CompletableFuture<Void> invalidate(List<String> subjects, List<Integer> ids) {
-        MetadataImage image = node.metadata().image();
-        if (!image.allows(Feature.SCHEMA_REGISTRY)) return CompletableFuture.completedFuture(null);
         Duration atMost = config.getDuration("invalidation-timeout");
         return new Invalidation(
                         node.metadata()::image,

@@ -7,10 +7,7 @@ import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.ListParts;
-import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.transaction.DirectoryEntry;
 import akkord.protocol.transaction.TransactionAccess;
 import akkord.protocol.transaction.TransactionCommand;
@@ -25,7 +22,6 @@ import akkord.sharding.group.ListedShards;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -42,19 +38,16 @@ public final class TransactionLink implements TransactionAccess {
             new EntityAsks.Errors(ErrorCode.NOT_COORDINATOR, "the transactional id's coordinator");
 
     private final ActorSystem<?> system;
-    private final MetadataCache metadata;
     private final Duration answerWithin;
     private final EntityAsks asks;
     private final TransactionAccess onThisNode = new OnThisNode();
 
     /**
-     * @param metadata says whether the feature level allows transactions
      * @param answerWithin the default request timeout
      * @param regions starts the shard regions, which every request needs
      */
-    public TransactionLink(ActorSystem<?> system, MetadataCache metadata, Duration answerWithin, FirstUse regions) {
+    public TransactionLink(ActorSystem<?> system, Duration answerWithin, FirstUse regions) {
         this.system = system;
-        this.metadata = metadata;
         this.answerWithin = answerWithin;
         this.asks = new EntityAsks(system, regions, ERRORS);
     }
@@ -70,7 +63,7 @@ public final class TransactionLink implements TransactionAccess {
         return send(transactionalId, command, () -> asks.ask(() -> coordinator(transactionalId), atMost, command));
     }
 
-    /** Checks the id and the feature level, and delays the end of a transaction while a backup holds it. */
+    /** Checks the id, and delays the end of a transaction while a backup holds it. */
     private <R> CompletionStage<R> send(
             String transactionalId,
             Function<ActorRef<R>, TransactionCommand> command,
@@ -80,27 +73,19 @@ public final class TransactionLink implements TransactionAccess {
                     ErrorCode.INVALID_REQUEST,
                     "a transactional id has at most " + ID_CHARS_MAX + " characters, this one has "
                             + transactionalId.length()));
-        Optional<Refusal> tooEarly =
-                Feature.TRANSACTIONS.refusalAt(metadata.image().featureLevel());
-        if (tooEarly.isPresent()) return CompletableFuture.failedFuture(new RefusedException(tooEarly.get()));
         boolean ends = command.apply(system.ignoreRef()) instanceof TransactionCommand.End;
         return ends ? BackupHolds.of(system).endTransaction(request) : request.get();
     }
 
     @Override
     public CompletionStage<List<TransactionListing>> list() {
-        return isAllowed() ? list(any -> true) : NONE.list();
+        return list(any -> true);
     }
 
     @Override
     public CompletionStage<List<TransactionListing>> listHere() {
-        if (!isAllowed()) return NONE.listHere();
         return ListedShards.ask(system, asks, TransactionSharding.TRANSACTIONS, answerWithin)
                 .thenCompose(shards -> list(id -> shards.include(TransactionSharding.shardOf(id))));
-    }
-
-    private boolean isAllowed() {
-        return metadata.image().allows(Feature.TRANSACTIONS);
     }
 
     private CompletionStage<List<TransactionListing>> list(Predicate<String> wanted) {

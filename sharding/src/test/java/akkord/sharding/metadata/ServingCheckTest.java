@@ -38,21 +38,16 @@ class ServingCheckTest {
         return response;
     }
 
-    private void publish(int level, NodeStatus status, int leaderEpoch) {
+    private void publish(NodeStatus status, int leaderEpoch) {
         int leader = status == NodeStatus.UP ? 2 : PartitionImage.NO_LEADER;
         PartitionImage partition = new PartitionImage(leader, leaderEpoch, 0, List.of(2), List.of(2));
         TopicImage topic = new TopicImage("t", new TopicId(1, 1), false, Map.of(), List.of(partition));
         cache.publish(MetadataImage.of(
-                1,
-                "cluster",
-                1,
-                Map.of(1, node(1, 4, NodeStatus.UP), 2, node(2, level, status)),
-                Map.of("t", topic),
-                Map.of()));
+                1, "cluster", 1, Map.of(1, node(1, NodeStatus.UP), 2, node(2, status)), Map.of("t", topic), Map.of()));
     }
 
-    private static NodeImage node(int id, int level, NodeStatus status) {
-        return new NodeImage(id, "first", "127.0.0.1", 1, 2, 3, null, "test", status).withFeatureLevels(level, level);
+    private static NodeImage node(int id, NodeStatus status) {
+        return new NodeImage(id, "first", "127.0.0.1", 1, 2, 3, null, "test", status);
     }
 
     private CompletableFuture<Void> await(Duration atMost) {
@@ -74,7 +69,7 @@ class ServingCheckTest {
 
     @Test
     void aSpreadWaitsUntilAnUnreachableNodeHasTheImageOrHasLostItsLease() throws Exception {
-        publish(4, NodeStatus.UNREACHABLE, 1);
+        publish(NodeStatus.UNREACHABLE, 1);
         var spread = spread(LONG, List.of());
         queries.remove().completeExceptionally(new TimeoutException());
         rounds.take().run();
@@ -87,7 +82,7 @@ class ServingCheckTest {
 
     @Test
     void aSpreadDoesNotWaitForANodeWhoseProcessHasEnded() {
-        publish(4, NodeStatus.UNREACHABLE, 1);
+        publish(NodeStatus.UNREACHABLE, 1);
         assertThat(spread(LONG, List.of(2))).isCompleted();
     }
 
@@ -100,7 +95,7 @@ class ServingCheckTest {
 
     @Test
     void aNodeIsAskedAgainUntilItServes() throws Exception {
-        publish(4, NodeStatus.UP, 0);
+        publish(NodeStatus.UP, 0);
         var serving = await(LONG);
         queries.remove().complete(false);
         rounds.take().run();
@@ -113,13 +108,13 @@ class ServingCheckTest {
 
     @Test
     void aLeaderThatIsSuspectedMeanwhileIsWaitedFor() throws Exception {
-        publish(4, NodeStatus.UP, 0);
+        publish(NodeStatus.UP, 0);
         var serving = await(LONG);
-        publish(4, NodeStatus.UNREACHABLE, 1);
+        publish(NodeStatus.UNREACHABLE, 1);
         queries.remove().complete(true);
         rounds.take().run();
         assertThat(serving).isNotDone();
-        publish(4, NodeStatus.UP, 2);
+        publish(NodeStatus.UP, 2);
         rounds.take().run();
         queries.remove().complete(true);
         assertThat(serving).isCompleted();
@@ -127,22 +122,15 @@ class ServingCheckTest {
 
     @Test
     void aPartitionThatNeverHadALeaderIsNotWaitedFor() {
-        publish(4, NodeStatus.DOWN, 0);
+        publish(NodeStatus.DOWN, 0);
         assertThat(await(LONG)).isCompleted();
     }
 
     @Test
     void theWaitFailsAtItsDeadline() {
-        publish(4, NodeStatus.UP, 0);
+        publish(NodeStatus.UP, 0);
         var serving = await(Duration.ZERO);
         queries.remove().complete(false);
         assertThat(serving).isCompletedExceptionally();
-    }
-
-    @Test
-    void olderNodesAreNotSentTheQuery() {
-        publish(3, NodeStatus.UP, 0);
-        assertThat(await(LONG)).isCompleted();
-        assertThat(queries).isEmpty();
     }
 }

@@ -32,7 +32,6 @@ import akkord.protocol.group.GroupAccess;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupReply;
-import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -121,8 +120,8 @@ class TransactionLinkTest {
         MarkerSender markers = new MarkerSender(
                 system,
                 NODE,
-                new MarkerWriter(new OnePartition(partition()), metadata(2)),
-                new MarkerSender.Dependencies(metadata(2), node -> Optional.empty(), new Groups(), new Controller()),
+                new MarkerWriter(new OnePartition(partition()), metadata()),
+                new MarkerSender.Dependencies(metadata(), node -> Optional.empty(), new Groups(), new Controller()),
                 PATIENCE);
         FirstUse regions = new FirstUse(() -> TransactionSharding.start(
                 system,
@@ -141,7 +140,7 @@ class TransactionLinkTest {
                         id,
                         passivate),
                 id -> TransactionDirectory.create(id, settings, any -> {})));
-        link = new TransactionLink(system, metadata(2), PATIENCE, regions);
+        link = new TransactionLink(system, PATIENCE, regions);
     }
 
     /** Refuses each marker once, as one whose leader has moved. */
@@ -161,9 +160,8 @@ class TransactionLinkTest {
                 Props.empty());
     }
 
-    private static MetadataCache metadata(int featureLevel) {
-        NodeImage node = new NodeImage(NODE, "i", "127.0.0.1", 1, 2, 3, null, "v", NodeStatus.UP)
-                .withFeatureLevels(featureLevel, FeatureLevel.NEWEST);
+    private static MetadataCache metadata() {
+        NodeImage node = new NodeImage(NODE, "i", "127.0.0.1", 1, 2, 3, null, "v", NodeStatus.UP);
         PartitionImage partition = new PartitionImage(NODE, 0, 0, List.of(NODE), List.of(NODE));
         TopicImage topic = new TopicImage("t", TOPIC, false, Map.of(), List.of(partition));
         MetadataImage image = MetadataImage.of(1, "c", NODE, Map.of(NODE, node), Map.of("t", topic), Map.of());
@@ -282,16 +280,6 @@ class TransactionLinkTest {
         TransactionListing listed = new TransactionListing("listed", TransactionPhase.EMPTY, producer.producerId(), -1);
         assertThat(join(link.list())).contains(listed);
         assertThat(join(link.listHere())).contains(listed);
-    }
-
-    @Test
-    void noTransactionBeginsBeforeTheFeatureLevelAllowsIt() {
-        TransactionLink early = new TransactionLink(system, metadata(1), PATIENCE, new FirstUse(() -> {}));
-        assertThatThrownBy(() -> join(early.<Described>ask("t", TransactionCommand.Describe::new)))
-                .isInstanceOfSatisfying(
-                        RefusedException.class,
-                        refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION));
-        assertThat(join(early.list())).isEmpty();
     }
 
     @Test

@@ -3,7 +3,7 @@ package akkord.actors.share.core;
 import akkord.actors.share.core.ShareEffect.CopyLetters;
 import akkord.actors.share.core.ShareEvent.LettersDone;
 import akkord.protocol.time.Backoff;
-import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,13 +18,13 @@ final class LetterCopies {
     private final LettersDue due;
     private final ShareOutbox out;
     private final Supplier<ShareLimits> limits;
-    private final Supplier<OptionalLong> newSeries;
+    private final LongSupplier newSeries;
     private int copy;
     private boolean busy;
     private long pauseMillis;
     private long notBeforeMillis;
 
-    LetterCopies(ShareState state, ShareOutbox out, Supplier<ShareLimits> limits, Supplier<OptionalLong> newSeries) {
+    LetterCopies(ShareState state, ShareOutbox out, Supplier<ShareLimits> limits, LongSupplier newSeries) {
         this.newSeries = newSeries;
         this.due = state.letters();
         this.out = out;
@@ -36,7 +36,7 @@ final class LetterCopies {
         LetterLimits at = limits.get().letters();
         if (!at.wanted()) return;
         busy = true;
-        if (!due.isNumbered()) newSeries.get().ifPresent(series -> out.emit(new ShareEvent.LettersNumbered(series)));
+        if (!due.isNumbered()) out.emit(new ShareEvent.LettersNumbered(newSeries.getAsLong()));
         out.copy(new CopyLetters(++copy, due.first(at.perCopyMax()), due.firstNumbers()));
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,8 +67,8 @@ final class LettersDue {
     }
 
     /** The numbers of {@link #first}. A letter must be due. */
-    DeadLetters.@Nullable Numbers firstNumbers() {
-        return series == null ? null : new DeadLetters.Numbers(series, due.element().number);
+    DeadLetters.Numbers firstNumbers() {
+        return new DeadLetters.Numbers(Objects.requireNonNull(series), due.element().number);
     }
 
     boolean isNumbered() {

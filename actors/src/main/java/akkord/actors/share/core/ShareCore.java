@@ -25,8 +25,8 @@ import akkord.protocol.share.ShareReply.Available;
 import akkord.protocol.share.ShareReply.Released;
 import akkord.protocol.share.ShareReply.StartSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,13 +49,8 @@ public final class ShareCore {
     /** Null unless the group orders by key. Read it with {@link #ordered()}. */
     private @Nullable OrderedDelivery ordered;
 
-    /** Creates a core that begins no series of dead letters. */
-    public ShareCore(Supplier<ShareLimits> limits) {
-        this(limits, OptionalLong::empty);
-    }
-
-    /** @param newLetterSeries gives a number that it has never given; empty while the cluster cannot store it */
-    public ShareCore(Supplier<ShareLimits> limits, Supplier<OptionalLong> newLetterSeries) {
+    /** @param newLetterSeries gives a number that it has never given */
+    public ShareCore(Supplier<ShareLimits> limits, LongSupplier newLetterSeries) {
         this.limits = limits;
         delays = new Delays(state, out, limits);
         release = new Release(state, out, delays, limits);

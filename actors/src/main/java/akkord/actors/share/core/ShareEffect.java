@@ -5,7 +5,6 @@ import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.RecordKeys;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** The effects of a request. They run in order, after all events have been persisted. */
 public sealed interface ShareEffect {
@@ -34,8 +33,7 @@ public sealed interface ShareEffect {
      *
      * @param copy the number of this request
      */
-    record CopyLetters(int copy, List<DeadLetter> letters, DeadLetters.@Nullable Numbers numbers)
-            implements ShareEffect {}
+    record CopyLetters(int copy, List<DeadLetter> letters, DeadLetters.Numbers numbers) implements ShareEffect {}
 
     /** No dead letter will be written for these, because the share-partition's state was deleted on request. */
     record LettersLost(List<DeadLetter> letters) implements ShareEffect {}

@@ -29,7 +29,7 @@ class DeadLetterTest {
     }
 
     @Test
-    void whatIsRejectedIsCopiedAndDueUntilThatIsDone() {
+    void aRejectedRecordIsDueUntilItsDeadLetterIsCopied() {
         reject(0, 2);
         assertThat(share.start()).as("it holds up nobody").isEqualTo(3);
         assertThat(share.copies).hasSize(1);
@@ -43,15 +43,15 @@ class DeadLetterTest {
     }
 
     @Test
-    void thatItIsDueIsWrittenInTheSameEventAsThatItIsGivenUp() {
+    void oneEventArchivesRecordsAndMakesTheirDeadLettersDue() {
         reject(0, 2);
-        assertThat(share.journal.get(share.journal.size() - 1))
-                .isEqualTo(new ShareEvent.Changed(
+        assertThat(share.journal)
+                .contains(new ShareEvent.Changed(
                         List.of(StoredStretch.done(0, 2, Phase.ARCHIVED)), List.of(new DeadLetter(0, 2, 1, REJECTED))));
     }
 
     @Test
-    void aKeeperThatHasDiedIsFollowedByOneThatCopiesAgain() {
+    void theNextKeeperCopiesDueLettersAgain() {
         reject(0, 2);
         share.failOver();
         assertThat(share.core.isIdle()).isFalse();
@@ -61,17 +61,17 @@ class DeadLetterTest {
     }
 
     @Test
-    void aSnapshotKeepsWhatIsDue() {
+    void aSnapshotKeepsDueLetters() {
         reject(0, 2);
         ShareSnapshot snapshot = share.core.snapshot();
-        ShareCore loaded = new ShareCore(() -> share.limits);
+        ShareCore loaded = new ShareCore(() -> share.limits, () -> 1);
         loaded.load(snapshot);
         assertThat(loaded.snapshot()).isEqualTo(snapshot);
         assertThat(loaded.lettersDue()).isEqualTo(3);
     }
 
     @Test
-    void soManyAreCopiedAtATimeAndTheOthersAfterwards() {
+    void lettersAreCopiedInBatchesOfLimitedSize() {
         reject(0, 9);
         reject(10, 10);
         assertThat(share.copies).hasSize(1);

@@ -347,7 +347,7 @@ class ShareCoreTest {
         ShareSnapshot before = share.core.snapshot();
         share.failOver();
         assertThat(share.core.snapshot()).isEqualTo(before);
-        ShareCore loaded = new ShareCore(() -> share.limits);
+        ShareCore loaded = new ShareCore(() -> share.limits, () -> 1);
         loaded.load(before);
         assertThat(loaded.snapshot()).isEqualTo(before);
     }
@@ -463,7 +463,7 @@ class ShareCoreTest {
         share.acquire("a", 10);
         share.acknowledge("a", 0, 9, 1);
         ShareSnapshot stored = share.core.snapshot();
-        share.core = new ShareCore(() -> share.limits);
+        share.core = new ShareCore(() -> share.limits, () -> 1);
         share.core.load(stored);
 
         share.log = new ReadableLog(0, 12, 2, LogReader.EpochEnd.UNKNOWN);

@@ -28,7 +28,7 @@ final class ShareHand {
     final List<ShareEffect.ScanDelays> scans = new ArrayList<>();
     final Deque<ShareEffect.ScanKeys> keyScans = new ArrayDeque<>();
     ShareLimits limits = limits(100, 5, 8);
-    ShareCore core = new ShareCore(() -> limits);
+    ShareCore core = new ShareCore(() -> limits, () -> 1);
     ReadableLog log = new ReadableLog(0, 1_000, 0);
     long now = 50_000;
 
@@ -94,7 +94,7 @@ final class ShareHand {
 
     /** The keeper runs elsewhere now. */
     void failOver() {
-        core = new ShareCore(() -> limits);
+        core = new ShareCore(() -> limits, () -> 1);
         journal.forEach(core::replay);
         core.recovered(now);
     }

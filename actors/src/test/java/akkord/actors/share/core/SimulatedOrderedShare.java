@@ -268,7 +268,7 @@ final class SimulatedOrderedShare {
         unwritten.clear();
         unwrittenAcceptances.clear();
         chores.clear();
-        core = new ShareCore(() -> limits);
+        core = new ShareCore(() -> limits, () -> 1);
         if (snapshot != null) core.load(snapshot);
         journal.forEach(core::replay);
         core.recovered(now);

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -301,7 +300,7 @@ final class SimulatedShare {
     }
 
     private ShareCore newCore() {
-        return new ShareCore(() -> LIMITS, () -> OptionalLong.of(++lastSeries));
+        return new ShareCore(() -> LIMITS, () -> ++lastSeries);
     }
 
     private void recover() {

@@ -92,7 +92,7 @@ public sealed interface Operation {
 
     /**
      * Forgets an id that has only its highest sequence number left. Has no effect if the id has been written to since.
-     * See {@code EmptyIdSweep} and {@code ReplicatedJournal.useNewerFormsWhen}.
+     * See {@code EmptyIdSweep} .
      */
     record Forget(String persistenceId, long highestSequenceNr) implements Operation {
         @Override

@@ -14,14 +14,12 @@ import akkord.protocol.controller.ControllerCommand.SecurityResults;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.policy.HostPolicy;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
 import akkord.protocol.security.Authorizer;
 import akkord.protocol.security.QuotaChange;
-import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
 import java.time.Duration;
@@ -31,13 +29,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /**
  * Asks the controller to change users, ACLs and quotas, and completes once this node's image shows the change, with one
@@ -74,9 +70,6 @@ public final class SecurityAdmin {
     }
 
     public CompletionStage<List<SecurityResult>> alterUsers(List<UserChange> changes) {
-        Optional<Refusal> tooEarly = Feature.POLICIES.refusalAt(metadata.image().featureLevel());
-        if (tooEarly.isPresent() && changes.stream().anyMatch(change -> change.account() != null))
-            return refused(changes, tooEarly.get());
         return inParts(
                 changes,
                 change -> new User(change.name(), change.set()).estimatedBytes()
@@ -86,10 +79,7 @@ public final class SecurityAdmin {
     }
 
     public CompletionStage<List<SecurityResult>> alterPolicies(List<HostPolicy> changes) {
-        return Feature.POLICIES
-                .refusalAt(metadata.image().featureLevel())
-                .map(tooEarly -> refused(changes, tooEarly))
-                .orElseGet(() -> inParts(changes, HostPolicy::estimatedBytes, AlterPolicies::new));
+        return inParts(changes, HostPolicy::estimatedBytes, AlterPolicies::new);
     }
 
     /** Changes nothing in a cluster that has a user. */
@@ -99,9 +89,6 @@ public final class SecurityAdmin {
 
     public CompletionStage<List<SecurityResult>> createAcls(List<Acl> acls) {
         if (!authorizer.isEnabled()) return refused(acls, NO_AUTHORIZER);
-        Optional<Refusal> tooEarly =
-                refusalOf(acls.stream().map(acl -> acl.pattern().type()));
-        if (tooEarly.isPresent()) return refused(acls, tooEarly.get());
         // Denials go first, so that between two parts no caller has a right that it lacks both before and after.
         List<Acl> ordered = acls.stream()
                 .sorted(Comparator.comparing(Acl::permission).reversed())
@@ -115,17 +102,7 @@ public final class SecurityAdmin {
 
     public CompletionStage<List<SecurityResult>> deleteAcls(List<AclFilter> filters) {
         if (!authorizer.isEnabled()) return refused(filters, NO_AUTHORIZER);
-        Optional<Refusal> tooEarly = refusalOf(filters.stream().map(AclFilter::type));
-        if (tooEarly.isPresent()) return refused(filters, tooEarly.get());
         return inParts(filters, filter -> 3L * filter.toString().length(), DeleteAcls::new);
-    }
-
-    /** Older nodes cannot read the types that Kafka does not have. */
-    private Optional<Refusal> refusalOf(Stream<ResourceType> types) {
-        return types.filter(type -> type != null && !type.existsInKafka())
-                .map(type -> type == ResourceType.SUBJECT ? Feature.SCHEMA_REGISTRY : Feature.MEMBERSHIPS)
-                .flatMap(feature -> feature.refusalAt(metadata.image().featureLevel()).stream())
-                .findFirst();
     }
 
     /** @throws RefusedException {@link #NO_AUTHORIZER} */
@@ -145,8 +122,6 @@ public final class SecurityAdmin {
             List<T> asked,
             ToLongFunction<T> bytes,
             BiFunction<List<T>, ActorRef<SecurityResults>, ControllerCommand> command) {
-        Optional<Refusal> tooEarly = Feature.SECURITY.refusalAt(metadata.image().featureLevel());
-        if (tooEarly.isPresent()) return refused(asked, tooEarly.get());
         List<SecurityResult> results = new ArrayList<>(Collections.nCopies(asked.size(), TOO_LONG));
         CompletionStage<Long> version = CompletableFuture.completedFuture(0L);
         for (List<Integer> places : parts(asked, bytes)) {

@@ -31,9 +31,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the committed records of a backup into empty partitions, numbered from 0: those of queues and of MQTT's state, and all in a
- * cluster that cannot append at given offsets. It uses one produce stream, which avoids duplicates
- * across leader changes.
+ * Writes the committed records of a backup into empty partitions, numbered from 0: those of queues and of MQTT's state. It uses one
+ * produce stream, which avoids duplicates across leader changes.
  */
 final class RecordReplay implements AutoCloseable {
 
@@ -59,21 +58,17 @@ final class RecordReplay implements AutoCloseable {
     private final BackupListener listener;
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private final AkkordClient node;
-    private final @Nullable BatchUpload upload;
+    /** For records that may not fit a gRPC message. */
+    private final BatchUpload upload;
+
     private final Map<String, TopicId> newIds;
     private ProduceStream stream;
     private final ProduceRequest.Builder request = ProduceRequest.newBuilder();
     private long requestBytes;
 
-    /** @param upload for records that may not fit a gRPC message; null if the cluster lacks it */
-    RecordReplay(
-            AkkordClient node,
-            @Nullable BatchUpload upload,
-            Map<String, TopicId> newIds,
-            BackupFiles folder,
-            BackupListener listener) {
+    RecordReplay(AkkordClient node, Map<String, TopicId> newIds, BackupFiles folder, BackupListener listener) {
         this.node = node;
-        this.upload = upload;
+        this.upload = new BatchUpload(node);
         this.newIds = newIds;
         this.folder = folder;
         this.listener = listener;
@@ -150,8 +145,8 @@ final class RecordReplay implements AutoCloseable {
 
     private void add(NewRecord record, int codec, long newOffset) throws IOException, InterruptedException {
         int bytes = record.getSerializedSize() + RECORD_OVERHEAD_BYTES;
-        if (upload != null && bytes > LARGE_RECORD_BYTES) {
-            addLarge(upload, record, codec, newOffset);
+        if (bytes > LARGE_RECORD_BYTES) {
+            addLarge(record, codec, newOffset);
             return;
         }
         if (codec != request.getCompressionValue() || requestBytes + bytes > REQUEST_BYTES) send();
@@ -161,8 +156,7 @@ final class RecordReplay implements AutoCloseable {
         requestBytes += bytes;
     }
 
-    private void addLarge(BatchUpload large, NewRecord record, int codec, long newOffset)
-            throws IOException, InterruptedException {
+    private void addLarge(NewRecord record, int codec, long newOffset) throws IOException, InterruptedException {
         send();
         finish();
         stream.close();
@@ -179,7 +173,7 @@ final class RecordReplay implements AutoCloseable {
                         .toList());
         ByteBuffer batch = builder.build();
         RecordBatch.setBaseOffset(batch, 0, newOffset);
-        large.send(RestoreBatchesRequest.newBuilder()
+        upload.send(RestoreBatchesRequest.newBuilder()
                 .setTopicId(
                         Objects.requireNonNull(newIds.get(request.getTopic())).toString())
                 .setPartition(request.getPartition())

@@ -138,7 +138,7 @@ public final class Restore {
             }
         } catch (IOException | ServerRefusedException failed) {
             if (job.topics.created().isEmpty()) throw failed;
-            throw job.progress.unfinished(failed, job.topics.created());
+            throw RestoreProgress.unfinished(failed);
         }
     }
 

@@ -127,13 +127,8 @@ public final class RestoreFromStore {
     }
 
     private List<String> clustersWithSnapshot() throws IOException, InterruptedException {
-        try {
-            return Retries.of(() -> node.call(BackupsMethods.LIST_SNAPSHOTS, ListSnapshotsRequest.getDefaultInstance()))
-                    .getClusterIdsList();
-        } catch (ServerRefusedException refused) {
-            if (Retries.isUnsupported(refused)) return List.of();
-            throw refused;
-        }
+        return Retries.of(() -> node.call(BackupsMethods.LIST_SNAPSHOTS, ListSnapshotsRequest.getDefaultInstance()))
+                .getClusterIdsList();
     }
 
     /** After {@link #find}: the cluster whose topics were found. */
@@ -304,8 +299,7 @@ public final class RestoreFromStore {
             for (StoredTopic topic : closed) open(topic, results);
             return results;
         } catch (IOException | ServerRefusedException failed) {
-            throw progress.unfinished(
-                    failed, topics.stream().map(StoredTopic::getName).toList());
+            throw RestoreProgress.unfinished(failed);
         }
     }
 

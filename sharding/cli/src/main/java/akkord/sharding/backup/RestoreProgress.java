@@ -29,16 +29,12 @@ public final class RestoreProgress {
     private final String prefix;
     private final Set<String> steps = new HashSet<>();
 
-    /** False below feature level 5. */
-    private final boolean isStored;
-
     /** @param source names the restored data, in the same way at each attempt */
     public RestoreProgress(AkkordClient node, String source) throws InterruptedException {
         this.node = node;
         this.prefix = digest(source) + ":";
         RestoreResponse stored =
                 node.call(BackupsMethods.RESTORE_SETTINGS, RestoreSettingsRequest.getDefaultInstance());
-        isStored = stored.getStoresSteps();
         for (String step : stored.getStepsList())
             if (step.startsWith(prefix)) steps.add(step.substring(prefix.length()));
     }
@@ -83,7 +79,7 @@ public final class RestoreProgress {
 
     private void store(RestoreSettingsRequest.Builder change) throws IOException, InterruptedException {
         try {
-            if (isStored) Retries.of(() -> node.call(BackupsMethods.RESTORE_SETTINGS, change.build()));
+            Retries.of(() -> node.call(BackupsMethods.RESTORE_SETTINGS, change.build()));
         } catch (ServerRefusedException refused) {
             // The restored ACLs come last, and may take the caller's rights away.
             if (refused.code() != Status.Code.PERMISSION_DENIED) throw refused;
@@ -91,13 +87,10 @@ public final class RestoreProgress {
     }
 
     /** Adds to a failure how the operator goes on. */
-    BackupException unfinished(Exception cause, Collection<String> createdTopics) {
-        String remedy = isStored
-                ? "run the same command again to continue it"
-                : "delete " + Restore.named(createdTopics) + " and run it again";
+    static BackupException unfinished(Exception cause) {
         return new BackupException(
-                String.valueOf(cause.getMessage()).replaceFirst("\\.?$", ".") + " The restore is not finished: "
-                        + remedy + ".",
+                String.valueOf(cause.getMessage()).replaceFirst("\\.?$", ".")
+                        + " The restore is not finished: run the same command again to continue it.",
                 cause);
     }
 }

@@ -13,7 +13,6 @@ import akkord.sharding.backup.cluster.Retries;
 import akkord.sharding.backup.cluster.SchemaPages;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.ServerRefusedException;
 import com.google.common.hash.Hashing;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -132,11 +131,7 @@ public final class SchemaRestore implements StateKind.Import {
         ImportSchemasRequest request = ImportSchemasRequest.newBuilder()
                 .setNextId(nextId(contents, nowMillis))
                 .build();
-        try {
-            Retries.of(() -> node.call(SchemasMethods.IMPORT_SCHEMAS, request));
-        } catch (ServerRefusedException refused) {
-            if (contents.hasSchemas() || !Retries.isUnsupported(refused)) throw refused;
-        }
+        Retries.of(() -> node.call(SchemasMethods.IMPORT_SCHEMAS, request));
     }
 
     /**

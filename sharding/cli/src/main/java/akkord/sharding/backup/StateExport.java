@@ -23,13 +23,11 @@ import akkord.sharding.backup.cluster.Retries;
 import akkord.sharding.backup.cluster.SchemaPages;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ExchangePages;
-import akkord.sharding.client.ServerRefusedException;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -40,8 +38,7 @@ record StateExport(
     /** Stores the pages of {@code Schemas/Export}, each with its length in front, unless the registry was never used. */
     void schemas() throws IOException, InterruptedException {
         BackupSchemas.Builder summary = BackupSchemas.newBuilder();
-        ByteString bytes = unlessUnsupported(() -> SchemaPages.read(node(), summary.clear()))
-                .orElse(ByteString.EMPTY);
+        ByteString bytes = Retries.of(() -> SchemaPages.read(node(), summary.clear()));
         if (bytes.isEmpty()) return;
         destination.write(BackupFiles.SCHEMAS, bytes);
         contents.setSchemas(summary.setBytes(bytes.size()).setCrc32C(BackupFiles.checksum(bytes)));
@@ -53,7 +50,7 @@ record StateExport(
         for (BackupTopic topic : contents.getTopicsList())
             QueueConfig.of(topic.getConfigMap())
                     .ifPresentOrElse(queue -> queues.add(queue.name()), () -> plain.add(topic.getName()));
-        unlessUnsupported(() -> readHosts(node(), queues, plain)).ifPresent(contents::addAllVirtualHosts);
+        contents.addAllVirtualHosts(Retries.of(() -> readHosts(node(), queues, plain)));
     }
 
     private static List<BackupVirtualHost> readHosts(AkkordClient node, Set<String> queues, Set<String> topics)
@@ -74,12 +71,12 @@ record StateExport(
             for (BindingDefinition binding : ExchangePages.bindings(node, name))
                 if (isBackedUp.test(binding.getSource()) && isBackedUp.test(binding.getDestination()))
                     host.addBindings(binding);
-            unlessUnsupported(() -> node.call(
+            host.addAllPolicies(node.call(
                             ExchangeAdminMethods.LIST_POLICIES,
                             ListPoliciesRequest.newBuilder()
                                     .setVirtualHost(name)
-                                    .build()))
-                    .ifPresent(listed -> host.addAllPolicies(listed.getPoliciesList()));
+                                    .build())
+                    .getPoliciesList());
             if (!name.equals(QueueName.DEFAULT_HOST)
                     || host.getPoliciesCount() + host.getExchangesCount() + host.getBindingsCount() > 0)
                 hosts.add(host.build());
@@ -88,21 +85,18 @@ record StateExport(
     }
 
     void mirrors() throws IOException, InterruptedException {
-        ByteString bytes = unlessUnsupported(
-                        () -> node().call(MirrorsMethods.EXPORT_MIRRORS, ExportMirrorsRequest.getDefaultInstance())
-                                .toByteString())
-                .orElse(ByteString.EMPTY);
+        ByteString bytes =
+                Retries.of(() -> node().call(MirrorsMethods.EXPORT_MIRRORS, ExportMirrorsRequest.getDefaultInstance())
+                        .toByteString());
         if (bytes.isEmpty()) return;
         destination.write(BackupFiles.MIRRORS, bytes);
         contents.getMirrorsBuilder().setBytes(bytes.size()).setCrc32C(BackupFiles.checksum(bytes));
     }
 
     void security() throws IOException, InterruptedException {
-        BackupSecurity all = unlessUnsupported(
-                        () -> node().call(BackupsMethods.READ_SECURITY, ReadSecurityRequest.getDefaultInstance()))
-                .orElse(null);
-        if (all == null) listener.remark("the cluster runs an older version, so users, ACLs and quotas are left out");
-        if (all == null || all.getSerializedSize() == 0) return;
+        BackupSecurity all =
+                Retries.of(() -> node().call(BackupsMethods.READ_SECURITY, ReadSecurityRequest.getDefaultInstance()));
+        if (all.getSerializedSize() == 0) return;
         ByteString bytes = all.toByteString();
         destination.write(BackupFiles.SECURITY, bytes);
         contents.getSecurityBuilder()
@@ -115,15 +109,5 @@ record StateExport(
 
     private AkkordClient node() throws InterruptedException {
         return cluster.running().get(0);
-    }
-
-    /** Empty if the node or the cluster's feature level is too old to have such state. */
-    private static <T> Optional<T> unlessUnsupported(Retries.Step<T> read) throws IOException, InterruptedException {
-        try {
-            return Optional.of(Retries.of(read));
-        } catch (ServerRefusedException refused) {
-            if (Retries.isUnsupported(refused)) return Optional.empty();
-            throw refused;
-        }
     }
 }

@@ -11,12 +11,9 @@ import akkord.protocol.grpc.v1.BackupPartition;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.DeleteTopicRequest;
-import akkord.protocol.grpc.v1.DescribeFeaturesRequest;
-import akkord.protocol.grpc.v1.FeaturesMethods;
 import akkord.protocol.grpc.v1.StoredExtent;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicsMethods;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.QueueConfig;
 import akkord.sharding.backup.cluster.BackupException;
 import akkord.sharding.backup.cluster.BatchUpload;
@@ -30,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -276,14 +272,9 @@ final class TopicRestore implements StateKind.Import {
 
     private void fill(BackupListener listener) throws IOException, InterruptedException {
 
-        boolean keepsOffsets = Feature.COPIED_BATCHES.isAllowedAt(
-                node.call(FeaturesMethods.DESCRIBE, DescribeFeaturesRequest.getDefaultInstance())
-                        .getLevel());
-        Set<String> renumbered = new TreeSet<>();
-        try (RecordReplay replay =
-                new RecordReplay(node, keepsOffsets ? new BatchUpload(node) : null, newIds, folder, listener)) {
+        try (RecordReplay replay = new RecordReplay(node, newIds, folder, listener)) {
             List<BackupTopic> kept = contents.getTopicsList().stream()
-                    .filter(topic -> keepsOffsets && !BackedUpQueues.isQueue(topic) && !MqttStateRestore.isState(topic))
+                    .filter(topic -> !BackedUpQueues.isQueue(topic) && !MqttStateRestore.isState(topic))
                     .toList();
             fillAtFormerOffsets(kept, new BatchUpload(node), listener);
             MqttStateRestore mqtt = null;
@@ -293,20 +284,15 @@ final class TopicRestore implements StateKind.Import {
                     mqtt.read(replay, topic);
                 }
             for (BackupTopic topic : contents.getTopicsList()) {
-                if (MqttStateRestore.isState(topic) || keepsOffsets && !BackedUpQueues.isQueue(topic)) continue;
+                if (MqttStateRestore.isState(topic) || !BackedUpQueues.isQueue(topic)) continue;
                 for (BackupPartition partition : topic.getPartitionsList()) {
                     OffsetTranslation offsets = job.translation(topic.getName(), partition.getPartition());
                     replay.write(topic, partition, offsets, written(topic, partition));
-                    if (!keepsOffsets && offsets.records() != partition.getEndOffset()) renumbered.add(topic.getName());
                 }
             }
             if (mqtt != null) mqtt.write(replay, node);
             replay.finish();
         }
-        if (!renumbered.isEmpty())
-            listener.remark(
-                    "the records of " + Restore.named(renumbered)
-                            + " have new offsets, because the cluster is below feature level 4: those of groups are translated, those kept elsewhere are not");
     }
 
     private void fillAtFormerOffsets(List<BackupTopic> topics, BatchUpload upload, BackupListener listener)

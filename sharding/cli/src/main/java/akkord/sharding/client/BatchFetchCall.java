@@ -19,8 +19,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code FetchStream} that is carried by {@code Batches.Fetch} and decoded here. It continues with {@code FetchStream} itself if the
- * node has no batch calls, or at a malformed record, for which the node then gives the error. Thread-safe.
+ * A {@code FetchStream} that is carried by {@code Batches.Fetch} and decoded here. It continues with {@code FetchStream} itself at a
+ * malformed record, for which the node then gives the error. Thread-safe.
  */
 final class BatchFetchCall extends ClientCall<FetchRequest, FetchResponse> {
 
@@ -131,8 +131,7 @@ final class BatchFetchCall extends ClientCall<FetchRequest, FetchResponse> {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            boolean needsRecords = isMalformed || status.getCode() == Status.Code.UNIMPLEMENTED;
-            if (!needsRecords || !continueWithRecords()) listener.onClose(status, trailers);
+            if (!isMalformed || !continueWithRecords()) listener.onClose(status, trailers);
         }
     }
 }

@@ -42,11 +42,7 @@ public final class TopicRouter {
         isExpired = true;
     }
 
-    /**
-     * Asks the node for the layout if the cached one has expired, or if a producer id is wanted. This may create the topic.
-     *
-     * @throws ServerRefusedException with {@code UNIMPLEMENTED} if the cluster takes no batches
-     */
+    /** Asks the node for the layout if the cached one has expired, or if a producer id is wanted. This may create the topic. */
     public void refresh(AkkordClient node, boolean wantsProducerId) throws InterruptedException {
         if (!wantsProducerId && !isExpired && System.nanoTime() - locatedNanos < refreshEvery.toNanos()) return;
         LocateTopicRequest.Builder request = LocateTopicRequest.newBuilder().setNewProducerId(wantsProducerId);

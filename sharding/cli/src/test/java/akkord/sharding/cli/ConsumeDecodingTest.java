@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 @Isolated("its commands have the standard streams of the process")
@@ -39,8 +39,8 @@ class ConsumeDecodingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNAVAILABLE, 1", "RESOURCE_EXHAUSTED, 1", "PERMISSION_DENIED, 1", "UNIMPLEMENTED, 0"})
-    void theStoredBytesArePrintedIfTheNodeRefusesToDecode(Status.Code code, int warnings) {
+    @ValueSource(strings = {"UNAVAILABLE", "RESOURCE_EXHAUSTED", "PERMISSION_DENIED"})
+    void theStoredBytesArePrintedIfTheNodeRefusesToDecode(Status.Code code) {
         node.decoder = (request, call) -> call.close(code.toStatus().withDescription("refused"), new Metadata());
 
         Outcome outcome = consume();
@@ -48,7 +48,7 @@ class ConsumeDecodingTest {
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.out()).isEqualTo((LIKE_AN_ID + "\n").repeat(2));
         assertThat(outcome.err().lines().filter(line -> line.endsWith("as they are stored: refused")))
-                .hasSize(warnings);
+                .hasSize(1);
     }
 
     @Test

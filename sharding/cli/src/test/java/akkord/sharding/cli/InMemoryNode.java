@@ -1,5 +1,6 @@
 package akkord.sharding.cli;
 
+import akkord.protocol.grpc.v1.BatchesMethods;
 import akkord.protocol.grpc.v1.ClusterMethods;
 import akkord.protocol.grpc.v1.ConfigEntry;
 import akkord.protocol.grpc.v1.ConsumeRequest;
@@ -91,7 +92,7 @@ final class InMemoryNode implements AutoCloseable {
     /** Plays the member of a group. */
     BiConsumer<ConsumeRequest, ServerCall<?, ConsumeResponse>> member = (request, call) -> {};
 
-    /** Answers requests to decode records; at first like a node without that service. */
+    /** Answers requests to decode records; at first it refuses them. */
     BiConsumer<DecodeRecordsRequest, ServerCall<?, DecodeRecordsResponse>> decoder =
             (request, call) -> call.close(Status.UNIMPLEMENTED, new Metadata());
 
@@ -105,6 +106,7 @@ final class InMemoryNode implements AutoCloseable {
                 .addService(service(ClusterMethods.DESCRIBE, this::describeCluster))
                 .addService(service(ProducerMethods.PRODUCE_STREAM, this::produce))
                 .addService(service(FetchMethods.FETCH_STREAM, this::fetch))
+                .addService(service(BatchesMethods.FETCH, this::fetch))
                 .addService(transactions.service())
                 .addService(service(PayloadsMethods.DECODE, (request, call) -> decoder.accept(request, call)))
                 .addService(service(ConsumerMethods.CONSUME, (request, call) -> member.accept(request, call)))

@@ -2,7 +2,6 @@ package akkord.sharding.node.snapshot;
 
 import akkord.persistence.store.ObjectStore;
 import akkord.protocol.config.TieredTopics;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.sharding.backup.cluster.OwnLogs;
 import akkord.sharding.client.AkkordClient;
@@ -57,7 +56,7 @@ final class StoreSnapshot implements PeriodicSnapshot.Cluster {
     boolean isRenewedHere() {
         MetadataImage image = context.metadata().image();
         if (!image.topics().isEmpty()) hadState = true;
-        return hadState && image.allows(Feature.SNAPSHOTS) && image.controllerNode() == context.nodeId();
+        return hadState && image.controllerNode() == context.nodeId();
     }
 
     @Override

@@ -23,7 +23,6 @@ import akkord.protocol.grpc.v1.PromoteMirrorResponse;
 import akkord.protocol.grpc.v1.ResumeMirrorRequest;
 import akkord.protocol.grpc.v1.VerifyMirrorRequest;
 import akkord.protocol.grpc.v1.VerifyMirrorResponse;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.MirroredTopic;
@@ -72,8 +71,7 @@ final class MirrorAdmin {
         MetadataImage image = context.metadata().image();
         ExportMirrorsResponse.Builder response = ExportMirrorsResponse.newBuilder();
         for (MirrorImage mirror : new TreeMap<>(image.mirrors()).values())
-            if (mirror.state() != MirrorImage.State.PROMOTED && image.allows(Feature.SNAPSHOTS))
-                response.addMirrors(exported(mirror));
+            if (mirror.state() != MirrorImage.State.PROMOTED) response.addMirrors(exported(mirror));
         return response.build();
     }
 

@@ -11,9 +11,7 @@ import akkord.protocol.group.GroupAccess;
 import akkord.protocol.grpc.v1.Mirrors;
 import akkord.protocol.grpc.v1.Schemas;
 import akkord.protocol.memory.MemoryBudget;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
-import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.NodeImage;
@@ -81,10 +79,8 @@ public record MirrorContext(
 
     /** The mirror as the journal should have it. */
     MirrorImage encrypted(MirrorImage mirror) {
-        MetadataImage image = metadata.image();
-        return image.allows(Feature.ENCRYPTED_MIRROR_LOGINS)
-                ? mirror.withSource(logins.encrypted(mirror.source(), image.clusterId()))
-                : mirror;
+        return mirror.withSource(
+                logins.encrypted(mirror.source(), metadata.image().clusterId()));
     }
 
     static List<TopicPartition> partitionsOf(Collection<TopicImage> topics) {

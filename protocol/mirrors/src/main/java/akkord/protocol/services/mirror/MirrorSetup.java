@@ -13,7 +13,6 @@ import akkord.protocol.grpc.v1.AlterMirrorRequest;
 import akkord.protocol.grpc.v1.CreateMirrorRequest;
 import akkord.protocol.grpc.v1.ExportedMirror;
 import akkord.protocol.grpc.v1.MirrorSource;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.TopicImage;
@@ -100,9 +99,6 @@ final class MirrorSetup {
 
     private void checkRequest(CreateMirrorRequest in) {
         MetadataImage image = context.metadata().image();
-        Feature.MIRRORS.refusalAt(image.featureLevel()).ifPresent(why -> {
-            throw new RefusedException(why);
-        });
         if (in.getName().length() > NAME_CHARS_MAX
                 || TopicName.refusal(in.getName()).isPresent())
             throw invalid("a mirror's name has 1 to " + NAME_CHARS_MAX + " letters, digits, '.', '_' and '-'");
@@ -209,7 +205,6 @@ final class MirrorSetup {
     /** Adds the mirror of a backup as paused. Its login stays as it was encrypted. */
     void restore(ExportedMirror exported) {
         CreateMirrorRequest in = exported.getDefinition();
-        requireSnapshots();
         checkRequest(in);
         String clusterId = context.metadata().image().clusterId();
         if (exported.getSourceClusterId().equals(clusterId)) throw refused("the source is this very cluster");
@@ -247,15 +242,8 @@ final class MirrorSetup {
         MirrorImage.Source source = new MirrorImage.Source(given.getServers(), given.getPropertiesMap());
         SourceProperties.check(source);
         if (given.getSite().isEmpty()) return MirroredSite.with(source, presentSite);
-        requireSnapshots();
         SourceProperties.check(new MirrorImage.Source(given.getSite(), Map.of()));
         return MirroredSite.with(source, given.getSite());
-    }
-
-    private void requireSnapshots() {
-        Feature.SNAPSHOTS.refusalAt(context.metadata().image().featureLevel()).ifPresent(why -> {
-            throw new RefusedException(why);
-        });
     }
 
     private static void checkCoversAll(String site, String topics, String groups) {

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.call.CallKind;
 import akkord.protocol.call.NodeCalls;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.NodeImage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 
 /**
  * One kind of small, frequent call to another node, which costs a fraction of a gRPC call (decision 120). Any such call may be declined, and
@@ -32,15 +30,12 @@ public final class ShortCalls<Q extends Message, R extends Message> {
     private static final int READ_REQUEST_BYTES_MAX = 32 << 10;
 
     private final NodeCalls calls;
-    private final IntSupplier featureLevel;
     private final CallKind kind;
     private final Parser<Q> requests;
     private final Parser<R> responses;
 
-    public ShortCalls(
-            ActorSystem<?> system, IntSupplier featureLevel, CallKind kind, Parser<Q> requests, Parser<R> responses) {
+    public ShortCalls(ActorSystem<?> system, CallKind kind, Parser<Q> requests, Parser<R> responses) {
         this.calls = NodeCalls.of(system);
-        this.featureLevel = featureLevel;
         this.kind = kind;
         this.requests = requests;
         this.responses = responses;
@@ -66,8 +61,7 @@ public final class ShortCalls<Q extends Message, R extends Message> {
 
     /** Whether a call to the node is worth trying now. */
     public boolean canCall(NodeImage node) {
-        return Feature.SHORT_CALLS.isAllowedAt(featureLevel.getAsInt())
-                && calls.links().canCall(node);
+        return calls.links().canCall(node);
     }
 
     /** Gives nothing if the call is declined, and fails if its outcome is unknown. Cancelling the result cancels the handler's. */

@@ -51,7 +51,6 @@ import akkord.protocol.grpc.v1.RestoreStoredPartitionRequest;
 import akkord.protocol.grpc.v1.RestoredPartition;
 import akkord.protocol.grpc.v1.StoredCut;
 import akkord.protocol.grpc.v1.TakeSnapshotRequest;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.PartitionImage;
@@ -128,22 +127,19 @@ public final class BackupsService implements Backups {
     public CompletionStage<BackupContents> describeContents(DescribeContentsRequest in) {
         MetadataImage image = context.metadata().image();
         return groups.read(image)
-                .thenCombine(
-                        topics(image, in.getIncludeInternal() && image.allows(Feature.SNAPSHOTS)),
-                        (positions, topics) -> BackupContents.newBuilder()
-                                .setClusterId(image.clusterId())
-                                .setTakenMs(System.currentTimeMillis())
-                                .putAllConfig(settings(image))
-                                .addAllTopics(topics)
-                                .addAllGroups(positions)
-                                .build());
+                .thenCombine(topics(image, in.getIncludeInternal()), (positions, topics) -> BackupContents.newBuilder()
+                        .setClusterId(image.clusterId())
+                        .setTakenMs(System.currentTimeMillis())
+                        .putAllConfig(settings(image))
+                        .addAllTopics(topics)
+                        .addAllGroups(positions)
+                        .build());
     }
 
     /** Always tells of a joined space, since a restore takes any other backup for one with separate spaces. */
     private Map<String, String> settings(MetadataImage image) {
         Map<String, String> all = copied(image.nodeConfig().getOrDefault(ALL_NODES, Map.of()));
-        if (image.allows(Feature.ONE_SPACE) && context.settings().file().flag(BrokerSpaceKeys.JOINED))
-            all.putIfAbsent(BrokerSpaceKeys.JOINED, "true");
+        if (context.settings().file().flag(BrokerSpaceKeys.JOINED)) all.putIfAbsent(BrokerSpaceKeys.JOINED, "true");
         return all;
     }
 
@@ -176,12 +172,11 @@ public final class BackupsService implements Backups {
                 .setId(topic.id().toString())
                 .setReplicationFactor(replicas)
                 .putAllConfig(copied(topic.config()))
-                .setCompacted(context.isCompacted().test(topic));
-        if (context.metadata().image().allows(Feature.INHERITED_RETENTION))
-            described.putAllInherited(
-                    InheritedRetention.of(topic.config(), context.settings().now()));
-        if (context.metadata().image().allows(Feature.SNAPSHOTS))
-            described.setInternal(topic.internal()).setMirrored(topic.isReadOnly());
+                .setCompacted(context.isCompacted().test(topic))
+                .putAllInherited(
+                        InheritedRetention.of(topic.config(), context.settings().now()))
+                .setInternal(topic.internal())
+                .setMirrored(topic.isReadOnly());
         // The audit topic is listed without partitions, so that backups and restores can name it as left out.
         if (topic.internal() && topic.name().equals(TopicName.AUDIT_LOG)) return described.build();
         for (int number = 0; number < topic.partitions().size(); number++)
@@ -244,7 +239,7 @@ public final class BackupsService implements Backups {
         if (in.getRemoveStepsCount() > 0)
             ops.add(new ConfigOp(RestoreSteps.KEY, ConfigOp.Kind.SUBTRACT, String.join(",", in.getRemoveStepsList())));
         RestoreResponse response = RestoreResponse.newBuilder()
-                .setStoresSteps(image.allows(Feature.RESTORE_STEPS))
+                .setStoresSteps(true)
                 .addAllSteps(steps.isEmpty() ? List.of() : List.of(steps.split(",", -1)))
                 .putAllTopicDefaults(
                         InheritedRetention.of(Map.of(), context.settings().now()))
@@ -253,11 +248,6 @@ public final class BackupsService implements Backups {
     }
 
     private StoredTopics stored() {
-        Feature.TIERED_STORAGE
-                .refusalAt(context.metadata().image().featureLevel())
-                .ifPresent(why -> {
-                    throw new RefusedException(why);
-                });
         return StoredTopics.OfNode.get(system);
     }
 
@@ -318,9 +308,6 @@ public final class BackupsService implements Backups {
 
     @Override
     public CompletionStage<RestoreResponse> restoreLiveQuery(RestoreLiveQueryRequest in) {
-        Feature.SNAPSHOTS.refusalAt(context.metadata().image().featureLevel()).ifPresent(why -> {
-            throw new RefusedException(why);
-        });
         return RecoveryCalls.OfNode.get(system)
                 .restoreLiveQuery(in)
                 .thenApply(done -> RestoreResponse.getDefaultInstance());

@@ -14,7 +14,6 @@ import akkord.protocol.grpc.v1.RestoreResponse;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.memory.core.Pool;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.AppendResult;
@@ -68,11 +67,6 @@ final class RestoredBatches {
     }
 
     private ByteBuffer begin(RestoreBatchesRequest first) {
-        Feature.COPIED_BATCHES
-                .refusalAt(context.metadata().image().featureLevel())
-                .ifPresent(why -> {
-                    throw new RefusedException(why);
-                });
         if (first.getBytes() < 0 || first.getBytes() > context.requestBytesMax())
             throw new RefusedException(
                     ErrorCode.MESSAGE_TOO_LARGE,

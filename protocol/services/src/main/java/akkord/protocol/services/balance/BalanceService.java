@@ -26,7 +26,6 @@ import akkord.protocol.grpc.v1.ResumeBalanceRequest;
 import akkord.protocol.grpc.v1.StartBalanceRequest;
 import akkord.protocol.grpc.v1.UndrainNodeRequest;
 import akkord.protocol.grpc.v1.UnpinTopicRequest;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
@@ -58,7 +57,7 @@ public final class BalanceService implements Balance {
 
     @Override
     public CompletionStage<BalancePlan> describe(DescribeBalanceRequest in) {
-        MetadataImage image = upgradedImage();
+        MetadataImage image = metadata.image();
         List<Integer> drained = in.getDrainedList().stream().distinct().toList();
         drained.forEach(node -> checkRegistered(node, image));
         if (!in.getAwaitChange()) return plan(drained);
@@ -69,7 +68,7 @@ public final class BalanceService implements Balance {
 
     @Override
     public CompletionStage<BalancePlan> start(StartBalanceRequest in) {
-        if (BalanceSettings.of(file, upgradedImage().nodeConfig()).paused())
+        if (BalanceSettings.of(file, metadata.image().nodeConfig()).paused())
             throw new RefusedException(
                     ErrorCode.POLICY_VIOLATION, "the balancer is paused: run `akkord cluster balance --resume` first");
         return balancer.ask(StartBalance::new).thenApply(BalancePlans::of);
@@ -87,7 +86,7 @@ public final class BalanceService implements Balance {
 
     @Override
     public CompletionStage<BalancePlan> drain(DrainNodeRequest in) {
-        MetadataImage image = upgradedImage();
+        MetadataImage image = metadata.image();
         checkRegistered(in.getId(), image);
         checkEnoughAreLeft(in.getId(), image);
         return set(BalanceSettings.DRAINED, ConfigOp.Kind.APPEND, in.getId());
@@ -95,7 +94,7 @@ public final class BalanceService implements Balance {
 
     @Override
     public CompletionStage<BalancePlan> undrain(UndrainNodeRequest in) {
-        checkRegistered(in.getId(), upgradedImage());
+        checkRegistered(in.getId(), metadata.image());
         return set(BalanceSettings.DRAINED, ConfigOp.Kind.SUBTRACT, in.getId());
     }
 
@@ -110,7 +109,6 @@ public final class BalanceService implements Balance {
     }
 
     private CompletionStage<BalancePlan> change(Function<ActorRef<TopicResults>, ControllerCommand> command) {
-        upgradedImage();
         return controller
                 .ask(command)
                 .thenCompose(results -> {
@@ -123,15 +121,6 @@ public final class BalanceService implements Balance {
 
     private CompletionStage<BalancePlan> plan(List<Integer> drained) {
         return balancer.ask(replyTo -> new DescribeBalance(drained, replyTo)).thenApply(BalancePlans::of);
-    }
-
-    /**
-     * The current image. Refuses if the feature level allows older nodes, which cannot read the balancer's messages.
-     */
-    private MetadataImage upgradedImage() {
-        MetadataImage image = metadata.image();
-        Feature.BALANCE.refusalAt(image.featureLevel()).ifPresent(BalanceService::refuse);
-        return image;
     }
 
     private static void checkRegistered(int node, MetadataImage image) {

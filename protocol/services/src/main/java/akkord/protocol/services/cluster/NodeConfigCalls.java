@@ -97,14 +97,9 @@ public final class NodeConfigCalls {
                 .orTimeout(PEER_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     Status status = GrpcStatuses.of(failure);
-                    String why =
-                            switch (status.getCode()) {
-                                case UNAVAILABLE -> "node " + node.id() + " does not answer";
-                                case UNIMPLEMENTED ->
-                                    "node " + node.id() + " runs Akkord " + node.version()
-                                            + ", which serves its settings only at the Kafka port";
-                                default -> status.getDescription();
-                            };
+                    String why = status.getCode() == Status.Code.UNAVAILABLE
+                            ? "node " + node.id() + " does not answer"
+                            : status.getDescription();
                     throw status.withDescription(why).asRuntimeException();
                 });
     }

@@ -16,6 +16,7 @@ import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
+import akkord.protocol.partition.LogReader.EpochEnd;
 import akkord.protocol.services.consume.SharePartition.Turn;
 import akkord.protocol.share.ReadableLog;
 import akkord.protocol.share.ShareKey;
@@ -181,7 +182,7 @@ final class ShareReading {
         partition.readable = readable;
         partition.askedEpoch = readable.leaderEpoch();
         then(
-                keepers.acquire(partition, readable.checkedIfAllowed(metadata.image()), recordsMax),
+                keepers.acquire(partition, readable.with(EpochEnd.UNKNOWN), recordsMax),
                 (acquired, failure) -> onAcquired(partition, acquired));
     }
 

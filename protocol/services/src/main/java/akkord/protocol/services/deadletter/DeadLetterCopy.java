@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes dead letters in one request, acknowledged by all in-sync replicas. The target partition is the source
@@ -36,19 +35,19 @@ public final class DeadLetterCopy implements DeadLetters {
     }
 
     @Override
-    public CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters, @Nullable Numbers numbers) {
+    public CompletionStage<Copied> copy(ShareKey key, List<DeadLetter> letters, Numbers numbers) {
         return turns.take()
                 .thenCompose(turn -> inTime(key, letters, numbers).whenComplete((copied, failure) -> turns.done()));
     }
 
-    private CompletionStage<Copied> inTime(ShareKey key, List<DeadLetter> letters, @Nullable Numbers numbers) {
+    private CompletionStage<Copied> inTime(ShareKey key, List<DeadLetter> letters, Numbers numbers) {
         return start(key, letters, numbers)
                 .toCompletableFuture()
                 .orTimeout(context.settings().timeout().toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> new Copied(0, refusal(failure)));
     }
 
-    private CompletionStage<Copied> start(ShareKey key, List<DeadLetter> letters, @Nullable Numbers numbers) {
+    private CompletionStage<Copied> start(ShareKey key, List<DeadLetter> letters, Numbers numbers) {
         try {
             Optional<String> name = Optional.ofNullable(
                     context.metadata().image().topicNames().get(key.partition().topic()));
@@ -79,22 +78,16 @@ public final class DeadLetterCopy implements DeadLetters {
             TopicPartition source,
             List<DeadLetter> letters,
             OriginalRecords.Found found,
-            @Nullable Numbers numbers) {
+            Numbers numbers) {
         int bytesMax = Math.min(
                 context.messageBytesMax().applyAsInt(topic), context.settings().recordBytesMax());
         List<LogRecord> records = new LetterRecords(source, key.group(), bytesMax)
-                .of(
-                        letters,
-                        found,
-                        index -> numbers == null
-                                ? List.of()
-                                : List.of(id(key, numbers, index).header(topic.id())));
+                .of(letters, found, index -> List.of(id(key, numbers, index).header(topic.id())));
         TopicPartition to = new TopicPartition(
                 topic.name(), source.partition() % topic.partitions().size());
-        CompletionStage<Long> written = numbers == null
-                ? context.produce().append(to, records)
-                : context.produce().appendCopies(to, records);
-        return written.thenApplyAsync(offset -> new Copied(records.size(), null), context.threads());
+        return context.produce()
+                .appendCopies(to, records)
+                .thenApplyAsync(offset -> new Copied(records.size(), null), context.threads());
     }
 
     private static CopyId id(ShareKey key, Numbers numbers, int index) {

@@ -10,7 +10,6 @@ import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.RecordKind;
 import akkord.protocol.grpc.v1.SkippedBatches;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.LeaderEpochs;
@@ -104,7 +103,7 @@ public final class FanOut implements AutoCloseable {
     private void check(int checksMax) {
         run(rules -> rules.checkWaits(checksMax));
         call(Dispatcher::unconfirmed).forEach(this::findEnd);
-        if (maySplit() && call(Dispatcher::inboxes) > 0 && checksUntilSearch.decrementAndGet() == 0)
+        if (passesTransactions && call(Dispatcher::inboxes) > 0 && checksUntilSearch.decrementAndGet() == 0)
             sync().whenComplete((synced, failure) -> checksUntilSearch.set(CHECKS_PER_SEARCH));
     }
 
@@ -116,10 +115,6 @@ public final class FanOut implements AutoCloseable {
                 .thenCompose(context.topics()::exactBounds)
                 .thenAccept(all -> run(rules -> rules.endFound(overdue, Objects.requireNonNull(all.get(partition)))))
                 .whenComplete((found, failure) -> findingEnds.remove(overdue.partition()));
-    }
-
-    private boolean maySplit() {
-        return passesTransactions && context.metadata().image().allows(Feature.RECORD_KINDS);
     }
 
     /**
@@ -165,7 +160,7 @@ public final class FanOut implements AutoCloseable {
             syncs[at] = asked.get(at).follower().sync().toCompletableFuture();
         return CompletableFuture.allOf(syncs).thenCompose(synced -> {
             List<Feed> blocked = new ArrayList<>(0);
-            if (maySplit()) for (Feed feed : asked) if (feed.needsLanes()) blocked.add(feed);
+            if (passesTransactions) for (Feed feed : asked) if (feed.needsLanes()) blocked.add(feed);
             if (blocked.isEmpty()) return CompletableFuture.<Void>completedFuture(null);
             return CompletableFuture.runAsync(
                             () -> blocked.forEach(feed -> split(feed.topic)),

@@ -15,7 +15,6 @@ import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.RecordKind;
 import akkord.protocol.grpc.v1.SkippedBatches;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.PartitionView;
@@ -226,14 +225,14 @@ public final class TopicFollower implements AutoCloseable {
         return true;
     }
 
-    /** Subscribers begin in a partition without a leader at {@link EpochOffset#endOf}, which a node of 0.3.0 must not find in a session. */
+    /** Subscribers begin in a partition without a leader at {@link EpochOffset#endOf}. */
     private void checkLeaders() {
         follow();
         MetadataImage image = context.metadata().image();
         for (TopicPartition partition : core.partitions())
             image.partition(partition).ifPresent(now -> {
                 if (now.hasLeader()) core.hasLeader(partition, now.leaderEpoch());
-                else if (image.allows(Feature.MQTT_SHARDS)) core.hasNoLeader(partition, now.leaderEpoch());
+                else core.hasNoLeader(partition, now.leaderEpoch());
             });
         if (withoutShortCalls.stream().anyMatch(context.fetch().remoteTails()::canFollow)
                 && context.streamResets().tryAcquire()) core.restart();

@@ -79,7 +79,7 @@ public final class RemoteFetch implements Fetch {
         this.here = new LocalFetch(system, led, settings, pool);
         this.pool = pool;
         this.peers = peers;
-        this.remoteTails = new RemoteTails(system, metadata, here.reads, led, watch, peers);
+        this.remoteTails = new RemoteTails(system, here.reads, led, watch, peers);
     }
 
     public boolean leads(TopicPartition partition) {

@@ -12,7 +12,6 @@ import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.NextRecordsRequest;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
-import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.partition.EventLoops;
 import akkord.protocol.services.access.ShortCalls;
@@ -52,7 +51,6 @@ public final class RemoteTails {
 
     RemoteTails(
             ActorSystem<?> system,
-            MetadataCache metadata,
             FetchReads reads,
             LocalLeaders led,
             LeaderWatch watch,
@@ -61,12 +59,7 @@ public final class RemoteTails {
         this.led = led;
         this.watch = watch;
         this.peers = peers;
-        calls = new ShortCalls<>(
-                system,
-                () -> metadata.image().featureLevel(),
-                CallKind.NEXT_RECORDS,
-                NextRecordsRequest.parser(),
-                PartitionRecords.parser());
+        calls = new ShortCalls<>(system, CallKind.NEXT_RECORDS, NextRecordsRequest.parser(), PartitionRecords.parser());
     }
 
     /** Starts to answer the other nodes. */

@@ -9,7 +9,6 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.GroupName;
 import akkord.protocol.group.TopicIdPartitions;
 import akkord.protocol.grpc.v1.KeyOwner;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
@@ -98,7 +97,6 @@ public record KeyKeepers(
         TopicImage topic = QueueConfig.find(image, name)
                 .orElseThrow(() -> new RefusedException(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no durable queue \"" + name + "\""));
-        if (!image.allows(Feature.KEY_ORDER)) return new Found(OrderBy.NONE, List.of());
         Keeper keeper = new Keeper(
                 new TopicPartition(topic.name(), 0),
                 countMax -> queues.ask(topic.id(), new KeeperRequest.ListKeys(countMax))

@@ -137,7 +137,7 @@ final class BatchWrites implements StreamWrites<ProduceBatchesRequest, ProduceBa
                     .setTimeoutMs(request.getTimeoutMs())
                     .build();
             Supplier<CompletableFuture<AppendResult>> attempt =
-                    () -> produce.attempt(head, batches, request.getOnlyHere(), null, deadlineMillis);
+                    () -> produce.attempt(head, batches, request.getOnlyHere(), deadlineMillis);
             boolean isForwarded = !request.getOnlyHere() && context.leaders().elsewhere(partition) != null;
             CompletableFuture<AppendResult> result = own == null || hasProducerId(batches)
                     ? attempt.get()

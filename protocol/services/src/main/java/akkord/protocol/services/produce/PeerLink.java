@@ -14,9 +14,6 @@ import akkord.protocol.grpc.v1.BatchesAppended;
 import akkord.protocol.grpc.v1.PeersClient;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.access.PeerPorts;
-import akkord.protocol.time.Stages;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,15 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards requests to another node over one stream. Responses carry the request's number and arrive as soon as the
- * partition has replied. For a node of the previous release, which lacks this call, it falls back to the clients'
- * produce stream. Thread-safe.
+ * partition has replied. Thread-safe.
  */
 final class PeerLink {
 
     /** The number of partitions that may stop responding before they fill the link's queue. */
     static final int PARTITIONS_MAX = 16;
 
-    private final PeerPorts peers;
     private final NodeImage node;
     private final int waitingMax;
     private final PeersClient client;
@@ -43,15 +38,9 @@ final class PeerLink {
     private final Map<TopicPartition, Integer> waitingFor = new HashMap<>();
     private long last;
     private boolean ended;
-    private @Nullable ForwardStream older;
 
     private PeerLink(
-            PeerPorts peers,
-            NodeImage node,
-            int waitingMax,
-            PeersClient client,
-            BoundedSourceQueue<ForwardedBatches> requests) {
-        this.peers = peers;
+            NodeImage node, int waitingMax, PeersClient client, BoundedSourceQueue<ForwardedBatches> requests) {
         this.node = node;
         this.waitingMax = waitingMax;
         this.client = client;
@@ -64,7 +53,7 @@ final class PeerLink {
         GrpcClientSettings settings = peers.of(node);
         PeersClient client = PeersClient.create(settings, system);
         var queue = Source.<ForwardedBatches>queue(PARTITIONS_MAX * waitingMax).preMaterialize(system);
-        PeerLink link = new PeerLink(peers, node, waitingMax, client, queue.first());
+        PeerLink link = new PeerLink(node, waitingMax, client, queue.first());
         client.append(queue.second().mapConcat(ForwardedBatches::parts))
                 .toMat(Sink.foreach(link::answered), Keep.right())
                 .run(system)
@@ -74,8 +63,7 @@ final class PeerLink {
 
     /** Whether the link is open and connected to this incarnation of {@code leader}. */
     synchronized boolean isTo(NodeImage leader) {
-        boolean isOpen = older == null ? !ended : older.isTo(leader);
-        return isOpen
+        return !ended
                 && node.incarnation().equals(leader.incarnation())
                 && node.host().equals(leader.host())
                 && node.grpcPort() == leader.grpcPort();
@@ -83,19 +71,13 @@ final class PeerLink {
 
     /** Sends the request. Its future completes with the result, or fails if the outcome is unknown. */
     void send(ForwardedBatches request) {
-        ForwardStream stream;
-        RuntimeException refusal;
-        synchronized (this) {
-            stream = older;
-            refusal = stream == null ? enqueue(request) : null;
-        }
+        RuntimeException refusal = enqueue(request);
         // Outside the lock: callbacks may take their own locks and send again at once.
-        if (stream != null) request.sendBy(stream);
-        else if (refusal != null) request.fail(refusal);
+        if (refusal != null) request.fail(refusal);
     }
 
     /** Returns why the request cannot be sent, or null. */
-    private @Nullable RuntimeException enqueue(ForwardedBatches request) {
+    private synchronized @Nullable RuntimeException enqueue(ForwardedBatches request) {
         int before = waitingFor.getOrDefault(request.partition(), 0);
         if (before >= waitingMax) return tooMany("partition " + request.partition());
         long number = ++last;
@@ -132,28 +114,14 @@ final class PeerLink {
             left = new ArrayList<>(waiting.values());
             waiting.clear();
             waitingFor.clear();
-            if (isUnknownThere(failure)) {
-                // The node lacks the call, so it has written none of these requests.
-                ForwardStream stream = ForwardStream.open(peers, node, waitingMax);
-                left.forEach(request -> request.sendBy(stream));
-                older = stream;
-                left.clear();
-            }
         }
         Throwable why = failure == null ? new IllegalStateException("the stream has ended") : failure;
         left.forEach(request -> request.fail(why));
         client.close();
     }
 
-    private static boolean isUnknownThere(@Nullable Throwable failure) {
-        return failure != null
-                && Stages.cause(failure) instanceof StatusRuntimeException refused
-                && refused.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
-    }
-
     /** Closes the link, which fails the pending requests. */
-    synchronized void close() {
+    void close() {
         client.close();
-        if (older != null) older.close();
     }
 }

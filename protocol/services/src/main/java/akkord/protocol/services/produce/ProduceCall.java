@@ -21,8 +21,6 @@ import akkord.protocol.grpc.v1.FenceResponse;
 import akkord.protocol.grpc.v1.FencingToken;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
-import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
@@ -102,12 +100,7 @@ public final class ProduceCall implements OwnWrites {
         this.configs = context.configs();
         this.led = context.leaders();
         this.routers = new Routers(partition -> led.find(partition) != null);
-        this.shortAppends = new ShortCalls<>(
-                system,
-                () -> context.metadata().image().featureLevel(),
-                CallKind.APPEND,
-                BatchesPart.parser(),
-                BatchesAppended.parser());
+        this.shortAppends = new ShortCalls<>(system, CallKind.APPEND, BatchesPart.parser(), BatchesAppended.parser());
         this.elsewhere = new RemoteProduce(
                 context.peers(),
                 shortAppends,
@@ -176,7 +169,7 @@ public final class ProduceCall implements OwnWrites {
                 records,
                 TIMEOUT_MILLIS_DEFAULT,
                 (to, batches, deadlineMillis, unfiltered) -> new RetriedAppends(transactions.retryAfter())
-                        .append(to, deadlineMillis, () -> attempt(head, batches, false, null, deadlineMillis)));
+                        .append(to, deadlineMillis, () -> attempt(head, batches, false, deadlineMillis)));
     }
 
     @Override
@@ -253,8 +246,7 @@ public final class ProduceCall implements OwnWrites {
     }
 
     /**
-     * Creates an idempotent producer for a stream. Completes with null if no producer id is available, or if a node of
-     * an older release cannot accept forwarded sequence numbers.
+     * Creates an idempotent producer for a stream. Completes with null if no producer id is available.
      */
     CompletionStage<@Nullable StreamProducer> producer() {
         return producer(ID_WITHIN);
@@ -262,19 +254,13 @@ public final class ProduceCall implements OwnWrites {
 
     private CompletionStage<@Nullable StreamProducer> producer(Duration idWithin) {
         return ids.nextWithin(idWithin, answering)
-                .<@Nullable StreamProducer>thenApply(id -> id.isPresent() && allTakeSequenceNumbers()
-                        ? new StreamProducer(id.get(), transactions.retryAfter())
-                        : null);
+                .<@Nullable StreamProducer>thenApply(
+                        id -> id.isPresent() ? new StreamProducer(id.get(), transactions.retryAfter()) : null);
     }
 
     /** An unused producer id, unless none is available now. Never fails. */
     CompletionStage<Optional<Long>> spareProducerId() {
         return ids.nextWithin(ID_WITHIN, answering);
-    }
-
-    /** Whether every node accepts forwarded batches with their sequence numbers. */
-    boolean allTakeSequenceNumbers() {
-        return FeatureLevel.allKnow(metadata.image().nodes().values(), Feature.TRANSACTIONS);
     }
 
     @Override
@@ -388,14 +374,12 @@ public final class ProduceCall implements OwnWrites {
                     .setTimeoutMs(request.getTimeoutMs())
                     .setTransactionalId(request.getTransaction().getTransactionalId())
                     .build();
-            Supplier<ProduceRequest> asRecords = position == null ? () -> plan.partOf(request, records, number) : null;
             Attempt write = token -> attempt(
                     token.isEmpty()
                             ? head
                             : head.toBuilder().setToken(token.get()).build(),
                     batches,
                     request.getOnlyHere(),
-                    asRecords,
                     deadlineMillis,
                     way);
             CompletableFuture<AppendResult> result;
@@ -416,25 +400,16 @@ public final class ProduceCall implements OwnWrites {
 
     /** Sends batches once, to their partition on this node or to its leader. See {@link ForwardedBatches} for the parameters. */
     CompletableFuture<AppendResult> attempt(
-            BatchesPart head,
-            ByteBuffer batches,
-            boolean onlyHere,
-            @Nullable Supplier<ProduceRequest> asRecords,
-            long deadlineMillis) {
-        return attempt(head, batches, onlyHere, asRecords, deadlineMillis, Way.STREAM);
+            BatchesPart head, ByteBuffer batches, boolean onlyHere, long deadlineMillis) {
+        return attempt(head, batches, onlyHere, deadlineMillis, Way.STREAM);
     }
 
     private CompletableFuture<AppendResult> attempt(
-            BatchesPart head,
-            ByteBuffer batches,
-            boolean onlyHere,
-            @Nullable Supplier<ProduceRequest> asRecords,
-            long deadlineMillis,
-            Way way) {
+            BatchesPart head, ByteBuffer batches, boolean onlyHere, long deadlineMillis, Way way) {
         NodeImage leader = onlyHere ? null : led.elsewhere(new TopicPartition(head.getTopic(), head.getPartition()));
         if (leader == null) return send(head, batches, deadlineMillis);
         Duration atMost = settings.answerSlack().plusMillis(timeoutMillis(head.getTimeoutMs()));
-        return elsewhere.produce(leader, head, batches, asRecords, atMost, way);
+        return elsewhere.produce(leader, head, batches, atMost, way);
     }
 
     /** Appends batches that another node has forwarded. Only the partition validates them. */

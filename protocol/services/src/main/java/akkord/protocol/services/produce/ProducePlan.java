@@ -9,7 +9,6 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.Compression;
 import akkord.protocol.grpc.v1.ProduceRequest;
-import akkord.protocol.services.common.RecordProtos;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,21 +50,6 @@ record ProducePlan(int[] partitionOf, long[] timestampMillis, Map<Integer, ByteB
         Map<Integer, ByteBuffer> built = new LinkedHashMap<>();
         byPartition.forEach((number, batches) -> built.put(number, batches.build()));
         return new ProducePlan(partitionOf, timestamps, built);
-    }
-
-    /** The part of {@code request} for one partition, with the timestamps of this plan, as a request to its leader. */
-    ProduceRequest partOf(ProduceRequest request, List<LogRecord> records, int partition) {
-        ProduceRequest.Builder part = ProduceRequest.newBuilder()
-                .setTopic(request.getTopic())
-                .setPartition(partition)
-                .setAcks(request.getAcks())
-                .setCompression(request.getCompression())
-                .setTimeoutMs(request.getTimeoutMs())
-                .setOnlyHere(true);
-        for (int i = 0; i < partitionOf.length; i++)
-            if (partitionOf[i] == partition)
-                part.addRecords(RecordProtos.proto(records.get(i).at(LogRecord.UNSET, timestampMillis[i])));
-        return part.build();
     }
 
     /** The topic's codec if it prescribes one, otherwise the request's. */

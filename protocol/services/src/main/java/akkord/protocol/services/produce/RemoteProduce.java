@@ -6,7 +6,6 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.BatchesAppended;
 import akkord.protocol.grpc.v1.BatchesPart;
-import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.AppendResult.NotAppended;
@@ -21,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards writes to the nodes that lead their partitions, over one link for each node, which keeps the order of
@@ -67,13 +64,8 @@ final class RemoteProduce {
      * when {@code leader} is replaced before it answers.
      */
     CompletableFuture<AppendResult> produce(
-            NodeImage leader,
-            BatchesPart head,
-            ByteBuffer batches,
-            @Nullable Supplier<ProduceRequest> asRecords,
-            Duration atMost,
-            Way way) {
-        ForwardedBatches passed = new ForwardedBatches(head, batches, asRecords, partBytesMax);
+            NodeImage leader, BatchesPart head, ByteBuffer batches, Duration atMost, Way way) {
+        ForwardedBatches passed = new ForwardedBatches(head, batches, partBytesMax);
         // Later than the client's timeout; this only frees the request's slot.
         Duration timeout = atMost.plus(slack);
         CompletableFuture<AppendResult> answer = passed.answer();

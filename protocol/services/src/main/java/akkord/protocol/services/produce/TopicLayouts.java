@@ -12,7 +12,6 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.common.RecordProtos;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -53,10 +52,6 @@ final class TopicLayouts {
     }
 
     CompletionStage<TopicLayout> locate(LocateTopicRequest request) {
-        if (!produce.allTakeSequenceNumbers())
-            throw Status.UNIMPLEMENTED
-                    .withDescription("the cluster has a node of a release that takes no batches; use Producer")
-                    .asRuntimeException();
         CompletionStage<TopicImage> topic = context.topic(request.getTopic(), request.getExistingTopic());
         CompletionStage<Optional<Long>> producerId = request.getNewProducerId()
                 ? produce.spareProducerId()

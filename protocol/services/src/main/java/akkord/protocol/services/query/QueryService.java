@@ -13,7 +13,6 @@ import akkord.protocol.grpc.v1.QueryRequest;
 import akkord.protocol.grpc.v1.QueryResponse;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.core.Pool;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.CallerLimit;
 import akkord.protocol.time.SpareTime;
@@ -63,13 +62,6 @@ public final class QueryService {
         };
         // A forwarded query is counted by the node that the client called.
         if (in.getOnlyHere()) return lazily(() -> together(in, partitions, source));
-        // An older leader would ignore these fields, and miss records without an error.
-        if (in.getIgnoreCase() || in.getUncommitted())
-            Feature.QUERY_OPTIONS
-                    .refusalAt(context.metadata().image().featureLevel())
-                    .ifPresent(why -> {
-                        throw new RefusedException(why);
-                    });
         return lazily(() -> counted(caller, together(in, partitions, source)));
     }
 

@@ -4,16 +4,12 @@ import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akkord.protocol.call.CallKind;
 import akkord.protocol.grpc.v1.Fetch;
-import akkord.protocol.grpc.v1.FetchClient;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.Query;
-import akkord.protocol.grpc.v1.QueryClient;
 import akkord.protocol.grpc.v1.RelayClient;
 import akkord.protocol.memory.NodeMemory;
-import akkord.protocol.metadata.Feature;
-import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.services.access.PeerClients;
 import akkord.protocol.services.access.PeerPorts;
@@ -21,58 +17,40 @@ import akkord.protocol.services.access.ShortCalls;
 import akkord.protocol.services.fetch.RemoteFetch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
-/** The reading services of other nodes: relayed once all nodes have the service {@code Relay}, and called directly until then. */
+/** The reading services of other nodes, reached through their service {@code Relay}. */
 public final class LeaderReads {
 
-    /** The flow-control window for each partition that an older node searches. It is small because there may be many. */
-    private static final int QUERY_WINDOW_BYTES = 64 << 10;
-
     private final PeerPorts ports;
-    private final MetadataCache metadata;
     private final PeerClients<RelayClient> relays;
-    private final PeerClients<FetchClient> fetches;
-    private final PeerClients<QueryClient> queries;
     private final ShortCalls<FetchRequest, FetchResponse> ends;
 
-    public LeaderReads(PeerPorts ports, MetadataCache metadata) {
+    public LeaderReads(PeerPorts ports) {
         this.ports = ports;
-        this.metadata = metadata;
-        ends = new ShortCalls<>(
-                ports.system(),
-                () -> metadata.image().featureLevel(),
-                CallKind.LOG_ENDS,
-                FetchRequest.parser(),
-                FetchResponse.parser());
+        ends = new ShortCalls<>(ports.system(), CallKind.LOG_ENDS, FetchRequest.parser(), FetchResponse.parser());
         // No size limits: the leader limits its responses, as for its own clients.
         relays = new PeerClients<>(
                 ports, RelayClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
-        fetches = new PeerClients<>(
-                ports, FetchClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
-        queries = new PeerClients<>(
-                ports, QueryClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE)
-                        .flowControlWindow(QUERY_WINDOW_BYTES));
     }
 
     public Fetch fetch(NodeImage leader) {
-        return isRelayed() ? relayed(leader, false) : fetches.of(leader);
+        return relayed(leader, false);
     }
 
     /** As {@link #fetch}, for the records that this node reads for itself. */
     public Fetch ownFetch(NodeImage leader) {
-        Supplier<Fetch> grpc = () -> isRelayed() ? relayed(leader, true) : fetches.of(leader);
         return new Fetch() {
             @Override
             public CompletionStage<FetchResponse> fetch(FetchRequest request) {
                 return asksOnlyForEnds(request)
-                        ? ends.read(leader, request, same -> grpc.get().fetch(same))
-                        : grpc.get().fetch(request);
+                        ? ends.read(
+                                leader, request, same -> relayed(leader, true).fetch(same))
+                        : relayed(leader, true).fetch(request);
             }
 
             @Override
             public Source<FetchResponse, NotUsed> fetchStream(FetchRequest request) {
-                return grpc.get().fetchStream(request);
+                return relayed(leader, true).fetchStream(request);
             }
         };
     }
@@ -90,11 +68,7 @@ public final class LeaderReads {
     }
 
     public Query query(NodeImage leader) {
-        return isRelayed() ? relayed(leader, false) : queries.of(leader);
-    }
-
-    private boolean isRelayed() {
-        return Feature.RELAYED_READS.isAllowedAt(metadata.image().featureLevel());
+        return relayed(leader, false);
     }
 
     private RelayedReads relayed(NodeImage leader, boolean isOwnRead) {

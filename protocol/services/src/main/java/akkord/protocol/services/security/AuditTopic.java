@@ -7,7 +7,6 @@ import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.authorization.AuditLog;
@@ -117,9 +116,6 @@ public final class AuditTopic {
     }
 
     private CompletionStage<Long> append(List<AuditBuffer.Counted> events) {
-        Feature.AUDIT_TOPIC.refusalAt(metadata.image().featureLevel()).ifPresent(why -> {
-            throw new RefusedException(why);
-        });
         CompletionStage<TopicImage> topic =
                 metadata.image().topic(TopicName.AUDIT_LOG).isPresent()
                         ? creation.existing(TopicName.AUDIT_LOG)

@@ -9,7 +9,6 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.TopicInTransaction;
 import akkord.protocol.grpc.v1.Transaction;
 import akkord.protocol.grpc.v1.TransactionState;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import com.google.protobuf.ByteString;
@@ -37,7 +36,7 @@ public record TransactionPosition(String transactionalId, TransactionState state
                 TransactionState.newBuilder()
                         .setProducerId(producerId)
                         .setEpoch(epoch)
-                        .setImageVersion(image.allows(Feature.PARTITION_HISTORY) ? image.version() : 0)
+                        .setImageVersion(image.version())
                         .build());
     }
 

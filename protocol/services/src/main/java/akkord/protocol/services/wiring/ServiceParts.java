@@ -49,7 +49,7 @@ public final class ServiceParts {
         this.collected = collected;
         settings = ServiceSettings.from(system.settings().config());
         creation = new TopicCreation(system, context.forTopics(settings));
-        leaders = new LeaderReads(context.peers(system), context.metadata());
+        leaders = new LeaderReads(context.peers(system));
         fetch = new RemoteFetch(
                 system, leaders::fetch, context.metadata(), context.leaders(), settings.fetch(), Pool.IN_FLIGHT);
         ownFetch = new RemoteFetch(

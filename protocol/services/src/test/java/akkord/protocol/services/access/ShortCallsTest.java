@@ -43,7 +43,7 @@ class ShortCallsTest {
                 return node.handler(kind.code()).answer(request);
             }
         });
-        calls(5).serve(request -> switch (request.getTopic()) {
+        calls().serve(request -> switch (request.getTopic()) {
             case "decline" -> throw new IllegalStateException("not loaded");
             case "lose" -> CompletableFuture.failedFuture(new IOException("reset"));
             case "wait" -> waiting;
@@ -58,19 +58,14 @@ class ShortCallsTest {
 
     @Test
     void aReadNeedsNoGrpcCall() {
-        assertThat(wayOf("read", 5)).isEqualTo("short");
+        assertThat(wayOf("read")).isEqualTo("short");
     }
 
     @Test
     void aReadThatIsLargeDeclinedOrLostGoesThroughGrpc() {
-        assertThat(wayOf("x".repeat(40_000), 5)).isEqualTo("grpc");
-        assertThat(wayOf("decline", 5)).isEqualTo("grpc");
-        assertThat(wayOf("lose", 5)).isEqualTo("grpc");
-    }
-
-    @Test
-    void aClusterThatMayHaveOlderNodesUsesGrpc() {
-        assertThat(wayOf("read", 4)).isEqualTo("grpc");
+        assertThat(wayOf("x".repeat(40_000))).isEqualTo("grpc");
+        assertThat(wayOf("decline")).isEqualTo("grpc");
+        assertThat(wayOf("lose")).isEqualTo("grpc");
     }
 
     @Test
@@ -87,24 +82,18 @@ class ShortCallsTest {
     }
 
     private CompletableFuture<Optional<PartitionRecords>> call(String request) {
-        return calls(5).call(NODE, request(request), CallLinks.FOREVER);
+        return calls().call(NODE, request(request), CallLinks.FOREVER);
     }
 
-    private String wayOf(String request, int featureLevel) {
-        return calls(featureLevel)
-                .read(NODE, request(request), same -> response("grpc"))
+    private String wayOf(String request) {
+        return calls().read(NODE, request(request), same -> response("grpc"))
                 .toCompletableFuture()
                 .join()
                 .getTopic();
     }
 
-    private ShortCalls<PartitionFetch, PartitionRecords> calls(int featureLevel) {
-        return new ShortCalls<>(
-                kit.system(),
-                () -> featureLevel,
-                CallKind.LOG_ENDS,
-                PartitionFetch.parser(),
-                PartitionRecords.parser());
+    private ShortCalls<PartitionFetch, PartitionRecords> calls() {
+        return new ShortCalls<>(kit.system(), CallKind.LOG_ENDS, PartitionFetch.parser(), PartitionRecords.parser());
     }
 
     private static PartitionFetch request(String topic) {

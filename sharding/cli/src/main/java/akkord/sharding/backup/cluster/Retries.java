@@ -46,9 +46,4 @@ public final class Retries {
     public static boolean isTransient(ServerRefusedException refused) {
         return refused.code() == Status.Code.UNAVAILABLE || refused.code() == Status.Code.DEADLINE_EXCEEDED;
     }
-
-    /** Whether the node or the feature level is too old for the call. Only for calls that cannot conflict. */
-    public static boolean isUnsupported(ServerRefusedException refused) {
-        return refused.code() == Status.Code.UNIMPLEMENTED || refused.code() == Status.Code.FAILED_PRECONDITION;
-    }
 }

@@ -116,10 +116,8 @@ public final class RecordDecoder {
         } catch (ServerRefusedException refused) {
             // The caller reconnects, and reads these records again.
             if (refused.isConnectionFailure()) throw refused;
-            boolean isOlderNode = refused.code() == Status.Code.UNIMPLEMENTED;
-            if (!isOlderNode)
-                warn("records that may have a schema are printed as they are stored: " + refused.getMessage());
-            isOff = isOlderNode || refused.code() == Status.Code.PERMISSION_DENIED;
+            warn("records that may have a schema are printed as they are stored: " + refused.getMessage());
+            isOff = refused.code() == Status.Code.PERMISSION_DENIED;
             pausedUntilNanos = System.nanoTime() + PAUSE_NANOS;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

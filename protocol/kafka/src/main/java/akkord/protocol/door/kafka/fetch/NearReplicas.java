@@ -3,7 +3,6 @@ package akkord.protocol.door.kafka.fetch;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.kafka.handler.Leaders;
 import akkord.protocol.door.kafka.handler.PartitionKey;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
@@ -28,7 +27,7 @@ record NearReplicas(FetchContext context, String rack, String listener) {
     /** The follower to which a leader sends a consumer at {@code offset}, or {@link #NONE}. */
     int preferred(Leaders.Found.Leader leader, long offset) {
         MetadataImage image = context.metadata().image();
-        if (!context.settings().selectsReplicasByRack() || !image.allows(Feature.FOLLOWER_READS)) return NONE;
+        if (!context.settings().selectsReplicasByRack()) return NONE;
         PartitionView view = leader.view();
         // A follower that lacks the offset would send the consumer back, again and again.
         long start = Math.max(view.localStartOffset(), leader.partition().followersStartOffset());

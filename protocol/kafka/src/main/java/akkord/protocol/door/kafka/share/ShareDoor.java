@@ -24,8 +24,7 @@ record ShareDoor(
         return new ShareDoor(
                 sessions,
                 new ShareEndings(sessions, leaders, keepers),
-                new ShareReader(
-                        leaders, keepers, groups, () -> context.metadata().image()),
+                new ShareReader(leaders, keepers, groups),
                 new ShareAcknowledging(leaders, keepers),
                 groups,
                 current);

@@ -1,8 +1,8 @@
 package akkord.protocol.door.kafka.share;
 
 import akkord.protocol.door.kafka.handler.Leaders;
-import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.partition.LogAnswer;
+import akkord.protocol.partition.LogReader.EpochEnd;
 import akkord.protocol.partition.LogReader.TimestampedOffset;
 import akkord.protocol.partition.LogSlice;
 import akkord.protocol.share.AcquiredOffsets;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,6 @@ final class ShareReader {
     private final Leaders leaders;
     private final ShareKeepers keepers;
     private final ShareGroups groups;
-    private final Supplier<MetadataImage> image;
     private final NextBatches nextBatches = new NextBatches();
 
     /**
@@ -41,11 +39,10 @@ final class ShareReader {
             @Nullable AcquiredSlice slice,
             @Nullable CompletionStage<?> remoteRead) {}
 
-    ShareReader(Leaders leaders, ShareKeepers keepers, ShareGroups groups, Supplier<MetadataImage> image) {
+    ShareReader(Leaders leaders, ShareKeepers keepers, ShareGroups groups) {
         this.leaders = leaders;
         this.keepers = keepers;
         this.groups = groups;
-        this.image = image;
     }
 
     Leaders leaders() {
@@ -69,7 +66,7 @@ final class ShareReader {
     CompletableFuture<Acquired> acquire(
             ShareMember member, ShareKey share, Leaders.Found.Leader leader, ReadableLog readable, int recordsMax) {
         Beginning from = new Beginning(groups.settings(member.group()).reset(), leader, readable);
-        return keepers.acquire(member.id(), share, readable.checkedIfAllowed(image.get()), recordsMax, from);
+        return keepers.acquire(member.id(), share, readable.with(EpochEnd.UNKNOWN), recordsMax, from);
     }
 
     /** Finds the start offset by the group's {@code share.auto.offset.reset}. */

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.door.kafka.FaultyNode;
 import akkord.protocol.door.kafka.connection.EmbeddedConnection;
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
 import java.util.Map;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
@@ -31,17 +31,21 @@ class FeatureLevelsTest {
         }
     }
 
-    /** A client that has heard of them before takes them for new only in a later epoch. */
     @Test
-    void transactionsAreOfferedOnceTheLevelWasRaised() {
-        ApiVersionsResponseData before = told(node(1).withFeatureLevels(1, 3), node(2).withFeatureLevels(1, 3));
-        assertThat(before.finalizedFeatures().find("transaction.version")).isNull();
-        assertThat(before.finalizedFeatures().find("group.version")).isNotNull();
-        ApiVersionsResponseData after = told(node(1), node(2));
-        FinalizedFeatureKey level = after.finalizedFeatures().find("transaction.version");
-        assertThat(level.maxVersionLevel()).isEqualTo((short) 2);
-        assertThat(after.supportedFeatures().find("transaction.version").maxVersion())
+    void transactionVersionTwoIsSupportedAndFinalized() {
+        ApiVersionsResponseData response = told(node(1), node(2));
+        assertThat(response.finalizedFeatures().find("transaction.version").maxVersionLevel())
                 .isEqualTo((short) 2);
-        assertThat(after.finalizedFeaturesEpoch()).isGreaterThan(before.finalizedFeaturesEpoch());
+        assertThat(response.supportedFeatures().find("transaction.version").maxVersion())
+                .isEqualTo((short) 2);
+    }
+
+    /** A client caches the features until it sees a higher epoch. */
+    @Test
+    void raisingTheLevelRaisesTheEpochOfTheFeatures() {
+        int newest = FeatureLevel.NEWEST;
+        ApiVersionsResponseData before =
+                told(node(1).withFeatureLevels(newest - 1, newest), node(2).withFeatureLevels(newest - 1, newest));
+        assertThat(told(node(1), node(2)).finalizedFeaturesEpoch()).isGreaterThan(before.finalizedFeaturesEpoch());
     }
 }

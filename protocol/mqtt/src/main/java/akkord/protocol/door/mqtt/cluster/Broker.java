@@ -190,12 +190,7 @@ public final class Broker {
                         disk),
                 context.folders().all().get(0).path().resolve("mqtt-cache"),
                 memory.limits().heapBytes() / CACHE_BUDGET_DIVISOR);
-        queries = new ShardQueries(
-                held,
-                nodes::otherHolder,
-                context.peers(system),
-                () -> metadata.image().featureLevel(),
-                settings.stateTimeout());
+        queries = new ShardQueries(held, nodes::otherHolder, context.peers(system), settings.stateTimeout());
         watches = new SessionWatches(state, queries, sessions, expirySecondsMax, system.executionContext());
         sessionLimit = new SessionLimit(
                 usage, () -> settings().heapBytesMax() - watches().bytes());

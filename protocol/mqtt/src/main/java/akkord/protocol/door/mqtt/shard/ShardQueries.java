@@ -32,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.IntSupplier;
 
 /** Sends queries to the nodes that hold their shards, and retries while a shard moves or loads. Any thread. */
 public final class ShardQueries {
@@ -50,21 +49,13 @@ public final class ShardQueries {
 
     /** @param otherHolder gives a shard's node, unless that is this one */
     public ShardQueries(
-            HeldShards held,
-            IntFunction<Optional<NodeImage>> otherHolder,
-            PeerPorts ports,
-            IntSupplier featureLevel,
-            Duration timeout) {
+            HeldShards held, IntFunction<Optional<NodeImage>> otherHolder, PeerPorts ports, Duration timeout) {
         this.held = held;
         this.otherHolder = otherHolder;
         peers = new PeerClients<>(
                 ports, MqttClient::create, channel -> channel.maxInboundMessageSize(Integer.MAX_VALUE));
         shortCalls = new ShortCalls<>(
-                ports.system(),
-                featureLevel,
-                CallKind.MQTT_SHARDS,
-                ReadMqttShardsRequest.parser(),
-                ReadMqttShardsResponse.parser());
+                ports.system(), CallKind.MQTT_SHARDS, ReadMqttShardsRequest.parser(), ReadMqttShardsResponse.parser());
         shortCalls.serve(this::answerShortCall);
         timeoutMillis = timeout.toMillis();
         executor = ports.system().executionContext();
