@@ -19,7 +19,6 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.memory.StateAccount;
 import akkord.protocol.memory.core.StateKind;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.Incarnation;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
@@ -202,7 +201,7 @@ final class PersistentQueue implements Decider<QueueEvent, QueueCore> {
         tickLater();
         if (config != null) core.tick(now());
         MetadataImage image = context.metadata().get();
-        if (config != null && image.allows(Feature.QUEUE_COPIES)) core.forgetSources(image.topicNames()::containsKey);
+        if (config != null) core.forgetSources(image.topicNames()::containsKey);
         copyMemory.set(core.copyBytes());
         long idleTicks = context.settings().passivateAfter().toMillis()
                 / context.settings().limits().tickMillis();

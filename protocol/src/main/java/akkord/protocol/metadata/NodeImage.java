@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     unknown, so that every start may have lost records. A node that lost records must catch up before it may lead
  * @param minInsyncReplicas the {@code min.insync.replicas} of its file, which it uses as leader unless overridden. Null
  *     from an older Akkord
- * @param transactionVersion the level of Kafka's feature {@code transaction.version}. Builds of feature level 2 send
- *     and read it instead of feature levels; null from 0.1.0
+ * @param transactionVersion the level of Kafka's feature {@code transaction.version}. A journal from before feature
+ *     levels has only this, or nothing if 0.1.0 wrote it
  * @param featureLevel the cluster's {@link FeatureLevel}, assigned by the controller
  * @param featureLevelMax the highest level that its build supports
  * @param listeners its advertised Kafka listeners; {@code host} and {@code kafkaPort} are the inter-broker listener's.
@@ -42,12 +42,15 @@ public record NodeImage(
         int featureLevelMax,
         @Nullable List<ListenerAddress> listeners) {
 
-    /** The level of Kafka's feature {@code transaction.version} in clusters with {@link Feature#TRANSACTIONS}. */
+    /** The level of Kafka's feature {@code transaction.version}. */
     public static final int TRANSACTION_VERSION = 2;
 
-    /** Builds from before feature levels neither send nor store them. */
+    /** The feature level that brought transactions. */
+    private static final int TRANSACTIONS_LEVEL = 2;
+
+    /** Derives the feature levels of a registration that was stored without them. */
     public NodeImage {
-        int implied = transactionVersion == null ? FeatureLevel.FIRST : Feature.TRANSACTIONS.level();
+        int implied = transactionVersion == null ? FeatureLevel.FIRST : TRANSACTIONS_LEVEL;
         if (featureLevel == 0) featureLevel = implied;
         if (featureLevelMax == 0) featureLevelMax = implied;
     }
@@ -176,7 +179,7 @@ public record NodeImage(
                 epoch,
                 recordsId,
                 minInsyncReplicas,
-                Feature.TRANSACTIONS.isAllowedAt(inUse) ? TRANSACTION_VERSION : null,
+                inUse >= TRANSACTIONS_LEVEL ? TRANSACTION_VERSION : null,
                 inUse,
                 max,
                 listeners);

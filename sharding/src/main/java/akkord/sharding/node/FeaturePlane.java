@@ -1,28 +1,19 @@
 package akkord.sharding.node;
 
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.sharding.data.DataFolder;
 import akkord.sharding.data.DataFolderException;
 import akkord.sharding.data.DataFolders;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Follows the cluster's feature level: stores it in the data folder, and starts the components that wait for it.
- * Thread-safe.
- */
+/** Follows the cluster's feature level, and stores it in the data folder. Thread-safe. */
 final class FeaturePlane {
 
     private static final Logger LOG = LoggerFactory.getLogger(FeaturePlane.class);
 
-    private record Waiting(Feature feature, Runnable start) {}
-
-    private final List<Waiting> waiting = new ArrayList<>();
     private int level = FeatureLevel.FIRST;
 
     /** Null until it is certain that the folder belongs to this cluster. */
@@ -38,12 +29,6 @@ final class FeaturePlane {
                     FeatureLevel.NEWEST);
     }
 
-    /** @param start runs now, or when the level is raised; must not block */
-    synchronized void once(Feature feature, Runnable start) {
-        if (feature.isAllowedAt(level)) start.run();
-        else waiting.add(new Waiting(feature, start));
-    }
-
     synchronized void imageChanged(MetadataImage image) {
         if (folder == null) return;
         level = Math.max(level, image.featureLevel());
@@ -52,8 +37,5 @@ final class FeaturePlane {
         } catch (DataFolderException unwritable) {
             LOG.warn("the feature level is not noted yet: {}", unwritable.getMessage());
         }
-        List<Waiting> before = List.copyOf(waiting);
-        waiting.clear();
-        before.forEach(each -> once(each.feature(), each.start()));
     }
 }

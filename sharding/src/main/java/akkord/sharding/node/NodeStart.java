@@ -23,7 +23,6 @@ import akkord.protocol.memory.MemoryMetrics;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.memory.StateBudget;
 import akkord.protocol.metadata.CatchUp;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.NodeStatus;
@@ -472,7 +471,7 @@ final class NodeStart {
         planes.groups().startSoon(portsOpen);
         planes.queues().startSoon(portsOpen);
         planes.features().registered(checked.data(), image);
-        planes.features().once(Feature.TRANSACTIONS, () -> planes.transactions().startSoon(portsOpen));
+        planes.transactions().startSoon(portsOpen);
     }
 
     private static void startLiveQueriesWhenCreated(ImageCache cache, ActorSystem<?> actors, NodeModules modules) {

@@ -18,7 +18,6 @@ import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.event.ClusterEvents;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
@@ -143,7 +142,7 @@ final class TierPlane implements Tiers, Reporter {
     }
 
     void imageChanged(MetadataImage image) {
-        if (tiers != null || !isRegistered || !image.allows(Feature.TIERED_STORAGE)) return;
+        if (tiers != null || !isRegistered) return;
         if (store != null || image.topics().values().stream().anyMatch(TopicImage::isTiered)) started();
     }
 

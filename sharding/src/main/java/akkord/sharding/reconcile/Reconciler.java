@@ -1,9 +1,7 @@
 package akkord.sharding.reconcile;
 
 import akkord.protocol.config.LiveSettings;
-import akkord.protocol.config.TieredTopics;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirroredTopic;
 import akkord.protocol.metadata.PartitionImage;
@@ -72,8 +70,7 @@ final class Reconciler {
      * without a free slot are returned later by {@link #opened}. An update of an assigned replica needs no slot.
      */
     List<Action> reconcile(MetadataImage image) {
-        boolean changesAll = image.featureLevel() != reconciled.featureLevel()
-                || !minInSync(image).equals(minInSync(reconciled));
+        boolean changesAll = !minInSync(image).equals(minInSync(reconciled));
         Map<ReplicaId, Assign> before = wanted(reconciled, changesAll ? MetadataImage.EMPTY : image);
         Map<ReplicaId, Assign> wanted = wanted(image, changesAll ? MetadataImage.EMPTY : reconciled);
         reconciled = image;
@@ -181,7 +178,7 @@ final class Reconciler {
         for (TopicImage topic : image.topics().values()) {
             if (except.topics().get(topic.name()) == topic) continue;
             List<PartitionImage> partitions = topic.partitions();
-            Map<String, String> config = over(over(defaults, configInEffect(topic, image)), mirror(topic));
+            Map<String, String> config = over(over(defaults, topic.config()), mirror(topic));
             for (int number = 0; number < partitions.size(); number++) {
                 PartitionImage partition = partitions.get(number);
                 if (!partition.replicas().contains(nodeId)) continue;
@@ -201,14 +198,6 @@ final class Reconciler {
         Map<String, String> ofAll = image.nodeConfig().getOrDefault(LiveSettings.ALL_NODES, Map.of());
         String otherwise = ofAll.getOrDefault(MIN_IN_SYNC, Integer.toString(minInSync));
         return image.nodeConfig().getOrDefault(nodeId, Map.of()).getOrDefault(MIN_IN_SYNC, otherwise);
-    }
-
-    /** Earlier versions accepted {@code remote.storage.enable} and ignored it. It takes effect with its feature level. */
-    private static Map<String, String> configInEffect(TopicImage topic, MetadataImage image) {
-        if (!topic.isTiered() || image.allows(Feature.TIERED_STORAGE)) return topic.config();
-        Map<String, String> untiered = new HashMap<>(topic.config());
-        untiered.remove(TieredTopics.ENABLE);
-        return untiered;
     }
 
     private static Map<String, String> mirror(TopicImage topic) {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
-import akkord.protocol.metadata.NodeImage;
-import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.sharding.allocation.ReplicaId;
@@ -81,22 +79,6 @@ class ReconcilerTest {
         MetadataImage image = MetadataImage.of(1, "c", 1, Map.of(), Map.of("orders", topic), nodeConfig);
         AssignReplica assign = (AssignReplica) reconciler.reconcile(image).get(0);
         return assign.assign().config().get("min.insync.replicas");
-    }
-
-    /** Earlier versions accepted the setting and ignored it. */
-    @Test
-    void aTopicIsTieredOnlyFromTheFeatureLevelOn() {
-        Map<String, String> tiered = Map.of("remote.storage.enable", "true");
-        TopicImage topic = new TopicImage("orders", ORDERS, false, tiered, List.of(led(1, 0)));
-
-        assertThat(assignedAtLevel(3, topic)).doesNotContainKey("remote.storage.enable");
-        assertThat(assignedAtLevel(4, topic)).containsAllEntriesOf(tiered);
-    }
-
-    private Map<String, String> assignedAtLevel(int level, TopicImage topic) {
-        NodeImage node = new NodeImage(1, "a", "host", 1, 2, 3, null, "", NodeStatus.UP).withFeatureLevels(level, 4);
-        MetadataImage image = MetadataImage.of(1, "c", 1, Map.of(1, node), Map.of("orders", topic), Map.of());
-        return ((AssignReplica) reconciler.reconcile(image).get(0)).assign().config();
     }
 
     @Test

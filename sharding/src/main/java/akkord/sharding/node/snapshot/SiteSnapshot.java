@@ -3,7 +3,7 @@ package akkord.sharding.node.snapshot;
 import akkord.persistence.store.FolderStore;
 import akkord.protocol.grpc.v1.DescribeFeaturesRequest;
 import akkord.protocol.grpc.v1.FeaturesMethods;
-import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.FeatureLevel;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirrorImage;
 import akkord.protocol.metadata.NodeStatus;
@@ -84,9 +84,9 @@ record SiteSnapshot(SnapshotContext context, String mirror, String sourceCluster
                 int level = probe.call(
                                 FeaturesMethods.DESCRIBE, DescribeFeaturesRequest.getDefaultInstance(), PROBE_WITHIN)
                         .getLevel();
-                if (!Feature.SNAPSHOTS.isAllowedAt(level))
+                if (level < FeatureLevel.SERVED_MIN)
                     throw new IOException(
-                            "the source needs feature level " + Feature.SNAPSHOTS.level() + ", and is at " + level);
+                            "the source needs feature level " + FeatureLevel.SERVED_MIN + ", and is at " + level);
                 return probe.at(probe.server());
             } catch (ServerRefusedException refused) {
                 problem = refused.getMessage();

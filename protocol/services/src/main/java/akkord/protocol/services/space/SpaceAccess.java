@@ -6,7 +6,6 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.BrokerSpaceKeys;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.exchange.Exchange;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.QueueName;
@@ -45,12 +44,11 @@ public final class SpaceAccess {
         return answer.isJoined;
     }
 
-    /** Reads the level and the setting from one image, because an upgrade changes both at once. */
     public boolean isJoined(MetadataImage image) {
         String set = image.nodeConfig()
                 .getOrDefault(LiveSettings.ALL_NODES, Map.of())
                 .get(BrokerSpaceKeys.JOINED);
-        return (set == null ? isJoinedByDefault : Boolean.parseBoolean(set.strip())) && image.allows(Feature.ONE_SPACE);
+        return set == null ? isJoinedByDefault : Boolean.parseBoolean(set.strip());
     }
 
     /** Whether the exchange is the space. */
