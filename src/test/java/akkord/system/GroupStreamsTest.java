@@ -390,7 +390,7 @@ class GroupStreamsTest {
     @Test
     void theCommandAcceptsWhatItHasPrintedOfAQueue() {
         filled("letters-to-sort", 1, "a\nb\nc\n");
-        String[] take = {"consume", "letters-to-sort", "--group", "sorters", "--queue", "--format", "%v%d ", "--max"};
+        String[] take = {"consume", "letters-to-sort", "--share-group", "sorters", "--format", "%v%d ", "--max"};
         assertThat(node.run(with(take, "2")).succeeded().out()).isEqualTo("a1 b1 ");
         // it may have been given to the first one, too, when that had accepted the others
         assertThat(node.run(with(take, "1")).succeeded().out()).startsWith("c");

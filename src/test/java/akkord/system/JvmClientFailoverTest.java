@@ -9,7 +9,7 @@ import akkord.client.From;
 import akkord.client.GroupConsumer;
 import akkord.client.Producer;
 import akkord.client.ProducerRecord;
-import akkord.client.QueueConsumer;
+import akkord.client.ShareConsumer;
 import akkord.client.Subscription;
 import akkord.client.TopicConsumer;
 import akkord.client.TransactionalProducer;
@@ -48,7 +48,7 @@ class JvmClientFailoverTest {
                     TopicConsumer plain = akkord.topicConsumer("plain", From.latest());
                     TopicConsumer atomic = akkord.topicConsumer("atomic", From.earliest());
                     GroupConsumer group = akkord.groupConsumer(Subscription.of("readers", "jobs"));
-                    QueueConsumer queue = akkord.queueConsumer(
+                    ShareConsumer queue = akkord.shareConsumer(
                             Subscription.of("workers", "jobs").from(From.earliest()))) {
                 producer.send(ProducerRecord.of("jobs", "before"));
                 producer.send(ProducerRecord.of("plain", "before"));

@@ -185,8 +185,7 @@ class OperatorViewTest {
 
             assertThat(served.run("consume", "tasks").succeeded().err()).contains("takes nothing");
             assertThat(run("consume", "tasks", "--queue", "--max=1")).isEqualTo("a\n");
-            assertThat(run("consume", "tasks", "--group=w", "--queue", "--max=1"))
-                    .isEqualTo("b\n");
+            assertThat(run("consume", "tasks", "--queue", "--max=1")).isEqualTo("b\n");
             GetResponse next = channel.basicGet("tasks", true);
             assertThat(next.getBody()).asString(UTF_8).isEqualTo("c");
             assertThat(next.getEnvelope().isRedeliver()).isFalse();

@@ -48,7 +48,7 @@ final class QueueStream implements AutoCloseable {
         JoinConsumers join = JoinConsumers.newBuilder()
                 .setGroup(group)
                 .addTopics(topic)
-                .setDelivery(Delivery.DELIVERY_QUEUE)
+                .setDelivery(Delivery.DELIVERY_SHARE_GROUP)
                 .setStart(start)
                 .setMaxRecords(recordsMax)
                 .build();

@@ -10,8 +10,8 @@ import akkord.client.From;
 import akkord.client.GroupConsumer;
 import akkord.client.Producer;
 import akkord.client.ProducerRecord;
-import akkord.client.QueueConsumer;
 import akkord.client.RecordMetadata;
+import akkord.client.ShareConsumer;
 import akkord.client.Subscription;
 import akkord.client.TopicConsumer;
 import akkord.client.TransactionalProducer;
@@ -163,8 +163,8 @@ class JvmClientTest {
     @Test
     void aQueueDeliversAgainJustWhatWasReleased() throws Exception {
         write("jvm-queue", "a", "b", "released", "rejected");
-        try (QueueConsumer queue =
-                akkord.queueConsumer(Subscription.of("jvm-workers", "jvm-queue").from(From.earliest()))) {
+        try (ShareConsumer queue =
+                akkord.shareConsumer(Subscription.of("jvm-workers", "jvm-queue").from(From.earliest()))) {
             List<ConsumerRecord> taken = Polls.records(4, queue::poll);
             queue.renew(taken.get(0));
             queue.reject(taken.get(3));

@@ -112,11 +112,6 @@ public final class Akkord {
         return open(cluster -> new ShareConsumer(cluster, subscription));
     }
 
-    /** The former name of {@link #shareConsumer}. */
-    public QueueConsumer queueConsumer(Subscription subscription) throws InterruptedException {
-        return open(cluster -> new QueueConsumer(cluster, subscription));
-    }
-
     private <T> T open(Opener<T> opener) throws InterruptedException {
         Servers servers =
                 new Servers(addresses, address -> new AkkordClient(address, Failover.ANSWER_WITHIN, security));

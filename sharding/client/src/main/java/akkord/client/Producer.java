@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Writes records, acknowledged by all in-sync replicas. Records that are sent while a request is in flight are batched
  * into the next one. Thread-safe.
  *
- * <p>It is an idempotent producer that writes to each partition's leader, so a retry stores no record twice. While its node is of an
- * earlier release, it writes through that node, and a retry at another node may store records twice.
+ * <p>It is an idempotent producer that writes to each partition's leader, so a retry stores no record twice.
  */
 public final class Producer implements AutoCloseable {
 

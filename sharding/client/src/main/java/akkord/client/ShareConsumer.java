@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * if its lock expires or the member leaves before it is acknowledged. Acknowledgements are sent by the next poll,
  * commit or close. Used by one thread; interrupt it to end a poll.
  */
-public sealed class ShareConsumer implements AutoCloseable permits QueueConsumer {
+public final class ShareConsumer implements AutoCloseable {
 
     private static final Comparator<ConsumerRecord> BY_POSITION = Comparator.comparing(ConsumerRecord::topic)
             .thenComparingInt(ConsumerRecord::partition)

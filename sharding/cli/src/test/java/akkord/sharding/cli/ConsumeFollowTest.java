@@ -224,7 +224,8 @@ class ConsumeFollowTest {
             }
         };
 
-        Outcome outcome = run("consume", "lines", "--group=workers", "--queue", "--max=2");
+        assertThat(run("consume", "lines", "--group=workers", "--queue").err()).contains("--share-group");
+        Outcome outcome = run("consume", "lines", "--share-group=workers", "--max=2");
 
         assertThat(outcome.out()).isEqualTo("b\na\n");
         assertThat(accepted).containsExactly(1L, 0L);

@@ -90,7 +90,7 @@ public final class Client implements CallerServices {
     public Flow<List<Acknowledgement>, ShareGroupEvent, NotUsed> shareGroup(
             String group, List<String> topics, Optional<Start> start, int unacknowledgedMax) {
         JoinConsumers.Builder join = JoinConsumers.newBuilder()
-                .setDelivery(Delivery.DELIVERY_QUEUE)
+                .setDelivery(Delivery.DELIVERY_SHARE_GROUP)
                 .setGroup(group)
                 .addAllTopics(topics)
                 .setMaxRecords(unacknowledgedMax);

@@ -115,7 +115,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
 
     private Behavior<MemberMessage> onRequest(ClientRequest message) {
         boolean joins = phase == Phase.NEW && message.request().hasJoin();
-        if (joins && message.request().getJoin().getDelivery() == Delivery.DELIVERY_QUEUE)
+        if (joins && message.request().getJoin().getDelivery() == Delivery.DELIVERY_SHARE_GROUP)
             return ShareMember.create(getContext(), timers, context, answers, message);
         taken = message.taken();
         timers.cancel(POLL);

@@ -41,7 +41,7 @@ class ShareMemberTest {
         return JoinConsumers.newBuilder()
                 .setGroup("g")
                 .addTopics("t")
-                .setDelivery(Delivery.DELIVERY_QUEUE)
+                .setDelivery(Delivery.DELIVERY_SHARE_GROUP)
                 .setMaxRecords(10);
     }
 

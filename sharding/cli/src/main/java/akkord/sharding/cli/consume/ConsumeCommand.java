@@ -84,10 +84,7 @@ public final class ConsumeCommand extends NodeCommand {
             description = "Read as a member of this share group. It begins as with --group.")
     private @Nullable String shareGroup;
 
-    @Option(
-            names = "--queue",
-            description =
-                    "Take the messages of the work queue of this name. For a topic, --group G --queue is the former spelling of --share-group G.")
+    @Option(names = "--queue", description = "Take the messages of the work queue of this name. ")
     private boolean queue;
 
     @Option(names = "--max", paramLabel = "N", description = "End after N records.")
@@ -162,11 +159,11 @@ public final class ConsumeCommand extends NodeCommand {
         RecordPrinter printer = new RecordPrinter(System.out, err(), recordFormat, decoder, max, progress, follow);
         TopicReader reader = new TopicReader(topic, partitions, start, follow, uncommitted, printer, this::noteQueue);
         String member = member();
-        QueueReader taker = new QueueReader(topic, follow || group != null, printer, err());
+        QueueReader taker = new QueueReader(topic, follow, printer, err());
         Servers servers = connection.servers();
         Servers.Conversation reading = client -> {
             decoder.use(client);
-            if (queue && (group == null || QueueReader.isQueue(client, topic))) return taker.read(client);
+            if (queue) return taker.read(client);
             return member == null ? reader.read(client) : readAs(member, client, reader, start, printer);
         };
         Servers.Conversation conversation =
@@ -209,12 +206,15 @@ public final class ConsumeCommand extends NodeCommand {
         requireAtLeast("--max", max, 1);
         if (shareGroup != null && (group != null || queue))
             throw misuse("--share-group does not go with --group or --queue.");
+        if (queue && group != null)
+            throw misuse(
+                    "--queue does not go with --group: a work queue needs no group, and a share group is named with --share-group.");
         String joining = shareGroup == null ? "--group" : "--share-group";
         if (member() != null && !partitions.isEmpty())
             throw misuse("--partition does not go with " + joining + ": the group says who reads what.");
         if (member() != null && from != null && from.offset != null)
             throw misuse("--offset does not go with " + joining + ": see akkord group reset.");
-        if (queue && group == null && (from != null || uncommitted || !partitions.isEmpty()))
+        if (queue && (from != null || uncommitted || !partitions.isEmpty()))
             throw misuse("--queue takes the next messages, so it goes with no start, --partition or --uncommitted.");
         if (takesSingly() && uncommitted)
             throw misuse("--uncommitted does not go with a share group, which has a setting: share.isolation.level.");

@@ -2,11 +2,9 @@ package akkord.sharding.cli.consume;
 
 import akkord.protocol.grpc.v1.ConsumeQueueRequest;
 import akkord.protocol.grpc.v1.ConsumeQueueResponse;
-import akkord.protocol.grpc.v1.DescribeQueueRequest;
 import akkord.protocol.grpc.v1.QueueAdminMethods;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
-import akkord.sharding.client.ServerRefusedException;
 import akkord.sharding.client.Servers;
 import java.io.PrintWriter;
 import java.util.List;
@@ -28,19 +26,6 @@ final class QueueReader {
         this.follow = follow;
         this.printer = printer;
         this.err = err;
-    }
-
-    /** False also at a node that is too old to have work queues. */
-    static boolean isQueue(AkkordClient client, String name) throws InterruptedException {
-        try {
-            client.call(
-                    QueueAdminMethods.DESCRIBE,
-                    DescribeQueueRequest.newBuilder().setName(name).build());
-            return true;
-        } catch (ServerRefusedException refused) {
-            if (Servers.isAway(refused)) throw refused;
-            return false;
-        }
     }
 
     /** As {@link Servers.Conversation#with}. */
