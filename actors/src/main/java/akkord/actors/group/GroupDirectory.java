@@ -137,9 +137,7 @@ public final class GroupDirectory implements Decider<DirectoryEvent, DirectorySt
                         phases.getOrDefault(listed.group(), listed.hasMembers() ? GroupPhase.STABLE : GroupPhase.EMPTY),
                         Objects.requireNonNullElse(listed.type(), GroupType.CLASSIC)))
                 .toList();
-        String after = list.after();
-        ListParts.Part<GroupListing> part =
-                after == null ? new ListParts.Part<>(groups, false) : ListParts.of(groups, GroupListing::group, after);
+        ListParts.Part<GroupListing> part = ListParts.of(groups, GroupListing::group, list.after());
         list.replyTo().tell(new Groups(part.entries(), part.more()));
     }
 

@@ -93,7 +93,7 @@ final class LocalGroups implements GroupAccess {
     public CompletionStage<List<GroupListing>> list() {
         return AskPattern.<DirectoryCommand, Groups>ask(
                         directory,
-                        replyTo -> new ListGroups(null, replyTo),
+                        replyTo -> new ListGroups("", replyTo),
                         patience,
                         kit.system().scheduler())
                 .thenApply(Groups::groups);

@@ -29,7 +29,7 @@ final class EmptyIdSweep {
 
     private Map<String, Long> before = Map.of();
 
-    /** @param leading returns null while another node leads or ids may not be removed yet */
+    /** @param leading returns null while another node leads  */
     void sweepEvery(
             Duration interval,
             Supplier<@Nullable OpenJournal> leading,

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * logs end, and tells the voter with the longest log to ask for votes. That candidate is behind no voter that has answered, and has
  * no rival. If anything fails, Raft's ordinary election follows.
  *
- * <p>Both requests are Ratis' own, so older nodes take part: a pre-vote changes no state and its response has the voter's last
+ * <p>Both requests are Ratis' own: a pre-vote changes no state and its response has the voter's last
  * entry, and the election starts as if the leader had handed over.
  *
  * @param timeout for each request to another voter

@@ -40,7 +40,7 @@ public sealed interface ControllerCommand extends ControllerMessage {
      * @param partitions -1: the default
      * @param replicationFactor -1: the default
      * @param assignment replicas by partition, or empty: the controller chooses
-     * @param replicasWanted the number of replicas to gain as nodes join, or 0. An older controller ignores it
+     * @param replicasWanted the number of replicas to gain as nodes join, or 0
      */
     record NewTopic(
             String name,

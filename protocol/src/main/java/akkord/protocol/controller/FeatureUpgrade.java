@@ -25,7 +25,6 @@ public final class FeatureUpgrade {
      */
     public static CompletionStage<?> to(
             int level, boolean validateOnly, MetadataCache metadata, ControllerAccess controller) {
-        // Checked here too, since a controller of an older version could not deserialize the command.
         MetadataImage image = metadata.image();
         Optional<Refusal> refusal = FeatureLevel.upgradeRefusal(image.nodes().values(), level);
         if (refusal.isPresent()) return CompletableFuture.failedFuture(new RefusedException(refusal.get()));

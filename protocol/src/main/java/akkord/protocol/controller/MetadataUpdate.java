@@ -36,8 +36,8 @@ public sealed interface MetadataUpdate extends ControllerMessage {
      * @param deletedTopics by name
      * @param nodes new or changed
      * @param nodeConfig new or changed, whole; an empty map removes all of a node's settings
-     * @param groupConfig the same, by group; an older Akkord sends none
-     * @param security changes of users, ACLs and quotas; an older Akkord sends none
+     * @param groupConfig the same, by group
+     * @param security changes of users, ACLs and quotas
      * @param mirrors only in the {@link Part}s of a whole image: a change of a mirror is sent as a whole image
      */
     record Delta(
@@ -54,8 +54,6 @@ public sealed interface MetadataUpdate extends ControllerMessage {
             implements MetadataUpdate {
 
         public Delta {
-            groupConfig = groupConfig == null ? Map.of() : groupConfig;
-            security = security == null ? SecurityChange.NONE : security;
             mirrors = mirrors == null ? List.of() : mirrors;
         }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param code the protocol's error
  * @param message a sentence a person can act on
- * @param condition the exact reason, if {@code code} is only the nearest error. Nodes of 0.3.0 neither send nor read it
+ * @param condition the exact reason, if {@code code} is only the nearest error
  */
 public record Refusal(
         ErrorCode code,

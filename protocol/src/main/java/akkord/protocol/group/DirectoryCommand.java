@@ -2,7 +2,6 @@ package akkord.protocol.group;
 
 import akka.actor.typed.ActorRef;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The commands of the group directory. Groups announce themselves to it, and it answers list requests. */
 public sealed interface DirectoryCommand extends GroupMessage {
@@ -21,10 +20,9 @@ public sealed interface DirectoryCommand extends GroupMessage {
     /**
      * Requests a part of the list ({@link akkord.protocol.domain.ListParts}).
      *
-     * @param after the last group of the previous part, empty for the first; null for the whole list, as older builds
-     *     request it
+     * @param after the last group of the previous part; empty for the first part
      */
-    record ListGroups(@Nullable String after, ActorRef<Groups> replyTo) implements DirectoryCommand {}
+    record ListGroups(String after, ActorRef<Groups> replyTo) implements DirectoryCommand {}
 
     /** @param more whether further parts follow */
     record Groups(List<GroupListing> groups, boolean more) implements GroupMessage {}

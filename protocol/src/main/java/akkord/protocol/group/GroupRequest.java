@@ -182,7 +182,6 @@ public sealed interface GroupRequest {
 
     /**
      * @param generation negative for a commit from outside the group
-     * @param dialect null if an older Akkord sent the commit
      * @param number null if the commit is not ordered by a number
      */
     record CommitOffsets(
@@ -190,7 +189,7 @@ public sealed interface GroupRequest {
             @Nullable String instanceId,
             int generation,
             List<OffsetToCommit> offsets,
-            @Nullable Dialect dialect,
+            Dialect dialect,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             RequestNumber number)
@@ -201,7 +200,7 @@ public sealed interface GroupRequest {
                 @Nullable String instanceId,
                 int generation,
                 List<OffsetToCommit> offsets,
-                @Nullable Dialect dialect) {
+                Dialect dialect) {
             this(memberId, instanceId, generation, offsets, dialect, null);
         }
 

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class HeaderTypes {
 
-    /** The entry with the bytes of AMQP 0-9-1's properties. No application's header has this name, and 0.3.0 ignores the entry. */
+    /** The entry with the bytes of AMQP 0-9-1's properties. No application's header has this name. */
     private static final String ENCODED = MessageHeaders.TYPES;
 
     private HeaderTypes() {}

@@ -20,7 +20,7 @@ public record AcquiredOffsets(
         List<OffsetRange> gaps,
         @Nullable OffsetRange gapAhead) {
 
-    /** Keepers of older versions count their offsets in an int. */
+    /** Keeps the number of offsets in one request within an int. */
     private static final long GAP_AHEAD_MAX = 1 << 30;
 
     /**

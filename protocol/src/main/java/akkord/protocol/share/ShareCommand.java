@@ -36,7 +36,7 @@ public sealed interface ShareCommand extends ShareMessage {
      * Returns acquired records that could not be sent; they become available without counting as delivered. Has no
      * reply. If it is lost, the records return when their locks expire.
      *
-     * @param late set in place of {@code ranges}; a keeper of release 0.3.0 ignores it
+     * @param late set in place of {@code ranges}
      */
     record GiveBack(
             String memberId,

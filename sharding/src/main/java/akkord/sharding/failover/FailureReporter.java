@@ -208,9 +208,7 @@ public final class FailureReporter {
     }
 
     private Behavior<Command> onHeartbeat(Pulse.Beat beat) {
-        Long sentMillis = beat.sentMillis();
-        leaseRules.answered(
-                beat.nodeId(), sentMillis == null ? PeerWatch.nowMillis() : sentMillis, beat.imageVersion());
+        leaseRules.answered(beat.nodeId(), beat.sentMillis(), beat.imageVersion());
         return renewLease();
     }
 
@@ -301,7 +299,6 @@ public final class FailureReporter {
     }
 
     private Behavior<Command> reportAll() {
-        if (isRegisteredIncompletely()) registerAgain();
         suspicions.current().forEach(this::report);
         return Behaviors.same();
     }
@@ -360,7 +357,7 @@ public final class FailureReporter {
     }
 
     private Behavior<Command> onReturn() {
-        if (isOtherProcessRegistered() || isRegisteredIncompletely()) registerAgain();
+        if (isOtherProcessRegistered()) registerAgain();
         else if (isRecordedAsAbsent())
             tell(
                     new Report(dependencies.nodeId(), NodeStatus.UP),
@@ -408,14 +405,6 @@ public final class FailureReporter {
                 && shown != null
                 && !(shown.incarnation().equals(self.incarnation())
                         && Objects.equals(shown.recordsId(), self.recordsId()));
-    }
-
-    /** Whether this node registered with an older controller, which dropped the fields it did not know. */
-    private boolean isRegisteredIncompletely() {
-        NodeImage shown = dependencies.cache().image().nodes().get(dependencies.nodeId());
-        return isActiveMember()
-                && shown != null
-                && shown.featureLevelMax() != dependencies.self().featureLevelMax();
     }
 
     private Behavior<Command> onStopping() {

@@ -4,7 +4,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the heartbeats of other nodes. It runs on the partitions' dispatcher, so that a node with stalled partitions
@@ -19,13 +18,13 @@ public final class Pulse {
     public sealed interface Message {}
 
     /** @param sentMillis by the sender's clock */
-    record Ask(@Nullable Long sentMillis, ActorRef<Beat> replyTo) implements Message {}
+    record Ask(long sentMillis, ActorRef<Beat> replyTo) implements Message {}
 
     /**
-     * @param sentMillis from the {@link Ask}; null from nodes up to 0.2.0
-     * @param imageVersion of the answering node's metadata; 0 from nodes up to 0.2.0
+     * @param sentMillis from the {@link Ask}
+     * @param imageVersion of the answering node's metadata
      */
-    record Beat(int nodeId, @Nullable Long sentMillis, long imageVersion) implements Message {}
+    record Beat(int nodeId, long sentMillis, long imageVersion) implements Message {}
 
     private Pulse() {}
 

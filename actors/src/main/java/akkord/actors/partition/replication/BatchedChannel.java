@@ -8,7 +8,6 @@ import akkord.protocol.controller.ControllerCommand.AlterPartitionsResult;
 import akkord.protocol.controller.ControllerCommand.InSyncMember;
 import akkord.protocol.controller.ControllerCommand.IsrChange;
 import akkord.protocol.controller.ControllerCommand.IsrChanged;
-import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.controller.ControllerCommand.ReplicaReport;
 import akkord.protocol.controller.ControllerCommand.ReportReplicas;
 import akkord.protocol.domain.ErrorCode;
@@ -35,9 +34,6 @@ public final class BatchedChannel implements ControllerChannel {
     private final RequestQueue<IsrChange> proposals;
     private final RequestQueue<ReplicaReport> reports;
 
-    /** Sent separately: an older controller does not answer them, and other reports must not wait for that. */
-    private final RequestQueue<ReplicaReport> damages;
-
     /**
      * @param nodeEpoch the epoch that the controller gave this process
      * @param mayJoin whether the controller would accept a joining replica, as far as this node knows
@@ -54,10 +50,8 @@ public final class BatchedChannel implements ControllerChannel {
         this.mayJoin = mayJoin;
         this.proposals = new RequestQueue<>(
                 (changes, replyTo) -> new AlterPartitions(nodeId, nodeEpoch.getAsLong(), changes, replyTo));
-        BiFunction<List<ReplicaReport>, ActorRef<AlterPartitionsResult>, ControllerCommand> report =
-                (reports, replyTo) -> new ReportReplicas(nodeId, nodeEpoch.getAsLong(), reports, replyTo);
-        this.reports = new RequestQueue<>(report);
-        this.damages = new RequestQueue<>(report);
+        this.reports =
+                new RequestQueue<>((news, replyTo) -> new ReportReplicas(nodeId, nodeEpoch.getAsLong(), news, replyTo));
     }
 
     /** Leaves out joining replicas that the controller would refuse, so that they do not delay the others. */
@@ -73,7 +67,7 @@ public final class BatchedChannel implements ControllerChannel {
 
     @Override
     public CompletionStage<IsrChanged> report(ReplicaReport report) {
-        return (report.news() == ReplicaNews.DAMAGED ? damages : reports).ask(report);
+        return reports.ask(report);
     }
 
     private static boolean joins(InSyncMember member) {

@@ -10,9 +10,6 @@ import akkord.protocol.controller.ControllerCommand.AlterPartitionsResult;
 import akkord.protocol.controller.ControllerCommand.InSyncMember;
 import akkord.protocol.controller.ControllerCommand.IsrChange;
 import akkord.protocol.controller.ControllerCommand.IsrChanged;
-import akkord.protocol.controller.ControllerCommand.ReplicaNews;
-import akkord.protocol.controller.ControllerCommand.ReplicaReport;
-import akkord.protocol.controller.ControllerCommand.ReportReplicas;
 import akkord.protocol.domain.TopicId;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,24 +75,5 @@ class BatchedChannelTest {
         assertThat(channel.propose(new IsrChange(TopicId.random(), 0, 1, 1, List.of(leader, gone), 2)))
                 .isCompletedWithValueMatching(answer -> answer.why() != null);
         assertThat(asked).hasSize(1);
-    }
-
-    /** A controller of an earlier version cannot read it, and answers nothing. */
-    @Test
-    void whatOthersReportDoesNotWaitForAReportOfDamage() {
-        List<ReportReplicas> reported = new ArrayList<>();
-        ControllerAccess silent = new ControllerAccess() {
-            @Override
-            public <R> CompletionStage<R> ask(Function<ActorRef<R>, ControllerCommand> command) {
-                reported.add((ReportReplicas) command.apply(null));
-                return new CompletableFuture<>();
-            }
-        };
-        BatchedChannel channel = new BatchedChannel(1, () -> 7, member -> true, silent, TOGETHER);
-        channel.report(new ReplicaReport(TopicId.random(), 0, 1, ReplicaNews.DAMAGED));
-        channel.report(new ReplicaReport(TopicId.random(), 1, 1, ReplicaNews.OFFLINE));
-        assertThat(reported)
-                .extracting(report -> report.reports().get(0).news())
-                .containsExactly(ReplicaNews.DAMAGED, ReplicaNews.OFFLINE);
     }
 }

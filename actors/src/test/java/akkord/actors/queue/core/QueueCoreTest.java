@@ -418,7 +418,6 @@ class QueueCoreTest {
         start(QueueOptions.DURABLE);
         arrive(100, 0, 0, NEVER);
         ConsumerCore<String> puller = new ConsumerCore<>("a", "a", 0, false, Sync.ONLY_PULLS, "join");
-        puller.reportGrants();
         List<Long> pulled = new ArrayList<>();
         writes = 0;
         while (pulled.size() < 100) {

@@ -55,7 +55,6 @@ final class SimulatedConsumer {
                 prefetch == 0 ? Sync.ONLY_PULLS : random.nextInt(4) == 0 ? 1 : 0,
                 () -> {});
         this.onlyPulls = prefetch == 0;
-        core.reportGrants();
     }
 
     boolean isOver() {

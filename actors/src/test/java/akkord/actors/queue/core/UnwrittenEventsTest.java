@@ -140,7 +140,6 @@ class UnwrittenEventsTest {
 
     private void join(String name) {
         consumer = new ConsumerCore<>(name, name, 200, false, 0, "join");
-        consumer.reportGrants();
         run();
     }
 

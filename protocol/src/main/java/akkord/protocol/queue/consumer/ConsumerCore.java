@@ -82,8 +82,8 @@ public final class ConsumerCore<C> {
     private boolean hasEnded;
     private @Nullable String selector;
 
-    /** See {@link Sync.Grants}. Null unless {@link #reportGrants} was called. */
-    private @Nullable Deque<Span> lastGrants;
+    /** See {@link Sync.Grants}. They let the keeper send grants before it has persisted them. */
+    private final Deque<Span> lastGrants = new ArrayDeque<>();
 
     private int takeovers;
 
@@ -137,7 +137,7 @@ public final class ConsumerCore<C> {
     public long acksDueMillis() {
         if (unsentAcks.isEmpty()) return Long.MAX_VALUE;
         // The keeper has to write before the next grant anyway.
-        if (lastGrants != null && lastGrants.size() == Sync.Grants.COUNT_MAX) return acksSentMillis;
+        if (lastGrants.size() == Sync.Grants.COUNT_MAX) return acksSentMillis;
         if (unsentAcks.size() < room()) return acksSentMillis + ACK_INTERVAL_MILLIS;
         boolean areFew = unsentAcks.size() < Math.min(prefetch / 2, Sync.GRANT_MAX);
         return acksSentMillis + (areFew ? SHORT_ACK_INTERVAL_MILLIS : 0);
@@ -154,15 +154,10 @@ public final class ConsumerCore<C> {
 
     /** As {@link #pull}, but passes waiting acknowledgements, so that the request needs no write of the journal. */
     public void pullFirst(C call) {
-        boolean passes = lastGrants != null && priority == Sync.ONLY_PULLS && !waiting.isEmpty() && canAwaitPull();
+        boolean passes = priority == Sync.ONLY_PULLS && !waiting.isEmpty() && canAwaitPull();
         hasPassed |= passes;
         pull(call);
         if (passes) waiting.addFirst(waiting.removeLast());
-    }
-
-    /** Lets the keeper send grants before it has persisted them. Call it first. */
-    public void reportGrants() {
-        lastGrants = new ArrayDeque<>();
     }
 
     /** Sets {@link Sync#selector} for all requests from now on. */
@@ -219,7 +214,7 @@ public final class ConsumerCore<C> {
                 settlements,
                 List.copyOf(unused),
                 settlements.isEmpty() ? null : sent.get(0).commit,
-                lastGrants == null ? null : new Sync.Grants(takeovers, List.copyOf(lastGrants)),
+                new Sync.Grants(takeovers, List.copyOf(lastGrants)),
                 selector);
         unused.clear();
         sentMillis = nowMillis;
@@ -246,11 +241,11 @@ public final class ConsumerCore<C> {
         hasEnded = sync.step() == Step.LEAVE;
         leaseEndMillis = sentMillis + reply.leaseMillis();
         // Settlements are written before they are answered, and all earlier grants with them.
-        if (lastGrants != null && !sync.settlements().isEmpty()) lastGrants.clear();
+        if (!sync.settlements().isEmpty()) lastGrants.clear();
         // A replaced keeper may repeat a grant that its successor has taken back.
         if (reply.grant() > lastGrant && reply.takeovers() >= takeovers) onGrant(reply);
         // A new keeper grants nothing until a request has its number.
-        boolean isNewKeeper = lastGrants != null && reply.takeovers() > takeovers;
+        boolean isNewKeeper = reply.takeovers() > takeovers;
         takeovers = Math.max(takeovers, reply.takeovers());
         List<Completion<C>> complete = new ArrayList<>(sent.size());
         for (Call<C> call : sent) {
@@ -277,7 +272,6 @@ public final class ConsumerCore<C> {
     private void onGrant(Synced reply) {
         lastGrant = reply.grant();
         Offer.addSingly(reply.offers(), granted);
-        if (lastGrants == null) return;
         // Only a grant of consecutive messages may be unwritten.
         if (reply.offers().size() != 1) lastGrants.clear();
         else

@@ -16,9 +16,9 @@ public sealed interface KeeperReply extends KeeperMessage {
      * @param grant the number of the consumer's latest grant
      * @param offers the messages of that grant in the order of delivery; empty if the consumer has received it before
      * @param leaseMillis for how long after the request was sent no other consumer gets this one's messages
-     * @param ready how many messages are ready after the grant; null from a node of 0.3.0
+     * @param ready how many messages are ready after the grant; null if the consumer has left
      * @param takeovers for {@link Sync.Grants#takeovers}
-     * @param leaderEpoch of a leader whose log has all the granted messages; null from a node of 0.3.0
+     * @param leaderEpoch of a leader whose log has all the granted messages; null when {@code ready} is
      */
     record Synced(
             long grant,

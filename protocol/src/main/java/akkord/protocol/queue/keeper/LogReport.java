@@ -1,7 +1,6 @@
 package akkord.protocol.queue.keeper;
 
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param to the offset after the report. Offsets without an arrival hold no message: they are markers, aborted, or deleted
  * @param copies the arrivals that the node has copied from other queues
  * @param keys of the arrivals that have an ordering key; at most {@link #ARRIVALS_MAX}
- * @param basisEpochEnd below this offset the log has the records of the leader of {@code basisEpoch}. Null from a node of 0.3.0, which
- *     also does not follow its last news with an empty report
+ * @param basisEpochEnd below this offset the log has the records of the leader of {@code basisEpoch}. Null if that is not known
  */
 public record LogReport(
         int leaderEpoch,
@@ -28,12 +26,6 @@ public record LogReport(
         List<CopyRun> copies,
         List<MessageKey> keys,
         @Nullable Long basisEpochEnd) {
-
-    public LogReport {
-        // a node of 0.3.0 sends none
-        copies = Objects.requireNonNullElse(copies, List.of());
-        keys = Objects.requireNonNullElse(keys, List.of());
-    }
 
     public LogReport(
             int leaderEpoch, long logStart, long basisEnd, int basisEpoch, long from, long to, List<Arrival> arrivals) {

@@ -69,7 +69,6 @@ class ConsumerCoreTest {
     @Test
     void aPullThatHasPassedAcknowledgementsAndFoundNothingIsRepeatedWithThem() {
         ConsumerCore<String> puller = new ConsumerCore<>("a", "a", 0, false, Sync.ONLY_PULLS, "join");
-        puller.reportGrants();
         puller.answered(puller.nextSync(0), new KeeperReply.Synced(0, List.of(), 100), 0);
         puller.pull("first");
         puller.answered(puller.nextSync(0), new KeeperReply.Synced(1, List.of(new Offer(7, 1, 0)), 100), 0);

@@ -38,7 +38,7 @@ public record BrokerFailure(Kind kind, String message, boolean isAtMaximumLength
         return new BrokerFailure(kind(call), call.getMessage(), call.is(Condition.QUEUE_AT_MAXIMUM_LENGTH));
     }
 
-    /** Decides by the conditions' codes, which are all that a node of 0.3.0 sends. */
+    /** Decides by the conditions' codes, because a refusal that comes over gRPC may have nothing else. */
     private static Kind kind(CallFailure call) {
         if (call.is(Condition.EXCLUSIVE_CONSUMER.code())) return Kind.IN_USE;
         if (call.is(Condition.QUEUE_LOCKED.code())) return Kind.RESOURCE_LOCKED;

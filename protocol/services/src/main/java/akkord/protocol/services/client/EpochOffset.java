@@ -6,7 +6,7 @@ package akkord.protocol.services.client;
  */
 public record EpochOffset(long offset, int epoch) {
 
-    /** For an offset that a node of 0.3.0 has stored or served. It is taken as valid in every epoch. */
+    /** For an offset whose epoch is not known, such as one that 0.3.0 has stored. It is taken as valid in every epoch. */
     public static final int NO_EPOCH = -1;
 
     public static final EpochOffset ZERO = new EpochOffset(0, 0);

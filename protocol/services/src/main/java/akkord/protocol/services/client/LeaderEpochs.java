@@ -1,26 +1,20 @@
 package akkord.protocol.services.client;
 
-import akkord.protocol.grpc.v1.PartitionRecords;
 import com.google.common.collect.ImmutableSortedMap;
 import java.util.Objects;
 
 /**
  * A leader's epoch, and the offsets at which the earlier epochs end in its log.
  *
- * @param current {@link EpochOffset#NO_EPOCH} for a leader of 0.3.0
  * @param ends by epoch; an epoch without an entry ends where the one before it does
  */
 public record LeaderEpochs(int current, ImmutableSortedMap<Integer, Long> ends) {
 
     public static final LeaderEpochs FIRST = new LeaderEpochs(0, ImmutableSortedMap.of());
 
-    public static int epochOf(PartitionRecords response) {
-        return response.hasLeaderEpoch() ? response.getLeaderEpoch() : EpochOffset.NO_EPOCH;
-    }
-
     /** Whether that epoch is a later one, whose offsets this leader cannot check. */
     public boolean isBefore(int epoch) {
-        return current != EpochOffset.NO_EPOCH && current < epoch;
+        return current < epoch;
     }
 
     /** The offset from which the log has no records of this or earlier epochs; {@link Long#MAX_VALUE} if the epoch has not ended. */

@@ -14,7 +14,7 @@ public sealed interface ShareGroupEvent {
      *
      * @param count how often the record has been delivered, including this time
      * @param lockTimeout after this time the record is delivered again, unless it is acknowledged or its lock is renewed
-     * @param leaderEpoch in which the record was written; 0 from a leader of 0.3.0
+     * @param leaderEpoch in which the record was written
      */
     record Delivery(TopicPartition partition, LogRecord record, int count, Duration lockTimeout, int leaderEpoch)
             implements ShareGroupEvent {

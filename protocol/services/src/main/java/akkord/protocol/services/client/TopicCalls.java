@@ -166,7 +166,7 @@ public record TopicCalls(CallerServices services) {
                                         answer.getHighWatermark(),
                                         answer.getLastStableOffset() < answer.getHighWatermark(),
                                         new LeaderEpochs(
-                                                LeaderEpochs.epochOf(answer),
+                                                answer.getLeaderEpoch(),
                                                 ImmutableSortedMap.copyOf(answer.getEpochEndsMap()))));
                 }
             return bounds;

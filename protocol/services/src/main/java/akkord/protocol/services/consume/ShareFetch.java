@@ -144,12 +144,9 @@ final class ShareFetch {
         return bounds;
     }
 
-    /**
-     * The partition's readable range at the time of this response. Nodes of older releases send no last stable offset.
-     */
+    /** The partition's readable range at the time of this response. */
     ReadableLog readable(PartitionRecords records) {
-        boolean isWhole = uncommitted.getAsBoolean() || !records.hasLastStableOffset();
-        long end = isWhole ? records.getHighWatermark() : records.getLastStableOffset();
+        long end = uncommitted.getAsBoolean() ? records.getHighWatermark() : records.getLastStableOffset();
         return new ReadableLog(records.getLogStartOffset(), end, NO_EPOCH);
     }
 }

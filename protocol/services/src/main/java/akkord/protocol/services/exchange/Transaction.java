@@ -12,8 +12,7 @@ import java.util.concurrent.CompletionStage;
  * and can be used again at once. Closing the {@link VirtualHost} rolls it back. Any thread.
  *
  * <p>A commit's messages for durable queues and topics, and its settlements in durable queues, take effect together or not at all,
- * through any failure. Temporary queues are checked before that, and get their part afterwards. Below feature level 5 a commit stores
- * the messages and then settles, so a failure can repeat work.
+ * through any failure. Temporary queues are checked before that, and get their part afterwards.
  */
 public interface Transaction {
 
@@ -32,7 +31,7 @@ public interface Transaction {
     void publishToQueue(String queue, QueueMessage message);
 
     /**
-     * Adds a record for an existing topic, with the rights of a producer. It has no entry in the commit's result. Needs feature level 5.
+     * Adds a record for an existing topic, with the rights of a producer. It has no entry in the commit's result.
      *
      * @param partition if empty, the topic's routing rule or the key decides
      */

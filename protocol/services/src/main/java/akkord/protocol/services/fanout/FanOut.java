@@ -14,6 +14,7 @@ import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.LeaderEpochs;
 import akkord.protocol.services.client.TopicCalls;
+import akkord.protocol.services.common.RecordPage;
 import akkord.protocol.services.fanout.core.Dispatcher;
 import akkord.protocol.services.fanout.core.Dispatcher.Scan;
 import akkord.protocol.services.fanout.core.Inbox;
@@ -236,7 +237,7 @@ public final class FanOut implements AutoCloseable {
         if (named == null || isLost(partition, at.offset(), at.epoch())) return CompletableFuture.completedFuture(null);
         // The record was delivered before, perhaps past a transaction that is still open.
         return fetch(FetchRequest.newBuilder().setMaxBytes(1).setUncommitted(true), named, at.offset())
-                .thenApply(answer -> TopicFollower.page(answer, at.offset(), false))
+                .thenApply(answer -> RecordPage.of(answer, at.offset(), false))
                 .handle((page, failure) -> {
                     if (failure == null)
                         return page.records().stream()
@@ -355,8 +356,8 @@ public final class FanOut implements AutoCloseable {
                             : RecordKind.RECORD_KIND_PLAIN);
         fetch(request, partition, scan.from())
                 .thenApply(answer -> {
-                    if (LeaderEpochs.epochOf(answer) != scan.epoch()) throw Status.UNAVAILABLE.asRuntimeException();
-                    return TopicFollower.page(answer, scan.from(), false);
+                    if (answer.getLeaderEpoch() != scan.epoch()) throw Status.UNAVAILABLE.asRuntimeException();
+                    return RecordPage.of(answer, scan.from(), false);
                 })
                 .whenComplete((page, failure) -> {
                     if (failure != null) refused(scan, partition, CallFailure.of(failure));

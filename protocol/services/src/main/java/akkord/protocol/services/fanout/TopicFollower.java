@@ -273,27 +273,15 @@ public final class TopicFollower implements AutoCloseable {
         TopicPartition partition = TopicCalls.partition(read);
         try {
             if (read.hasError()) throw CallFailure.of(read.getError());
-            Long offset = core.fetchOffset(partition, LeaderEpochs.epochOf(read));
+            Long offset = core.fetchOffset(partition, read.getLeaderEpoch());
             while (offset != null && offset < read.getNextOffset()) {
-                RecordPage page = page(read, offset, skipsUndecodable());
+                RecordPage page = RecordPage.of(read, offset, skipsUndecodable());
                 offset = page.nextOffset();
                 core.read(partition, page.records(), offset);
             }
         } catch (CallFailure | RefusedException failure) {
             refused(List.of(partition), failure);
         }
-    }
-
-    /** Decodes a page. A leader of 0.3.0 sends no epochs, which must not be taken for epoch 0. */
-    static RecordPage page(PartitionRecords read, long offset, boolean skipsUndecodable) {
-        RecordPage page = RecordPage.of(read, offset, skipsUndecodable);
-        if (read.hasLeaderEpoch() || read.hasBatches()) return page;
-        return new RecordPage(
-                page.records().stream()
-                        .map(record -> record.inEpoch(EpochOffset.NO_EPOCH))
-                        .toList(),
-                page.nextOffset(),
-                page.heapBytes());
     }
 
     /** @param failure null if the fetch has ended without one */

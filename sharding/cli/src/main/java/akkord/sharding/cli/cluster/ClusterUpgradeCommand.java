@@ -6,12 +6,9 @@ import akkord.protocol.grpc.v1.FeatureDescription;
 import akkord.protocol.grpc.v1.FeaturesMethods;
 import akkord.protocol.grpc.v1.NodeFeatures;
 import akkord.protocol.grpc.v1.UpgradeFeaturesRequest;
-import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Table;
 import akkord.sharding.client.AkkordClient;
-import akkord.sharding.client.ServerRefusedException;
-import io.grpc.Status;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,13 +54,7 @@ final class ClusterUpgradeCommand extends NodeCommand {
     }
 
     private static DescribeFeaturesResponse describe(AkkordClient client) throws InterruptedException {
-        try {
-            return client.call(FeaturesMethods.DESCRIBE, DescribeFeaturesRequest.getDefaultInstance());
-        } catch (ServerRefusedException refused) {
-            if (refused.code() != Status.Code.UNIMPLEMENTED) throw refused;
-            throw new CommandFailedException("The node at " + client.server()
-                    + " knows no feature levels: start every node with the newer version of Akkord first.");
-        }
+        return client.call(FeaturesMethods.DESCRIBE, DescribeFeaturesRequest.getDefaultInstance());
     }
 
     private static void printNodes(DescribeFeaturesResponse features, PrintWriter out) {

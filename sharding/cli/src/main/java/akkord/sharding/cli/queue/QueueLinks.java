@@ -24,7 +24,7 @@ import java.io.PrintWriter;
 final class QueueLinks {
     private QueueLinks() {}
 
-    /** These lists need a right on the cluster, and a node of 0.3.0 has none of clients. The description is still printed then. */
+    /** These lists need a right on the cluster. Without it, the description is still printed. */
     static void print(AkkordClient client, QueueSummary queue, PrintWriter out, PrintWriter err)
             throws InterruptedException {
         try {

@@ -153,7 +153,6 @@ final class ConsumerActor extends AbstractBehavior<ConsumerActor.Message> {
                 options.exclusive(),
                 options.priority(),
                 handle.joined);
-        core.reportGrants();
     }
 
     @Override

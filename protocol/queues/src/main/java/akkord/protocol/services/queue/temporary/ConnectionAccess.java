@@ -183,7 +183,7 @@ final class ConnectionAccess implements Queues {
         if (!account.tryReserve(2 * bytes)) return failedFuture(MemoryAccount.refusal());
         QueueFrame.Builder request = request(Kind.KIND_PUBLISH, name);
         messages.forEach(message -> request.addMessages(QueueProtos.queued(message)));
-        // One line for each message. Several copies share a request only from feature level 5 on.
+        // One line for each message.
         if (messages.stream().allMatch(message -> message.copyId() != null))
             request.setCopyId(messages.stream()
                     .map(message -> message.rememberedId().orElseThrow().text())

@@ -259,7 +259,7 @@ public final class FollowerCore<S> {
 
     private boolean isNew(TopicPartition partition, int epoch) {
         LeaderEpochs known = epochs.get(partition);
-        return known != null && epoch != known.current() && (epoch > known.current() || epoch == EpochOffset.NO_EPOCH);
+        return known != null && epoch > known.current();
     }
 
     private boolean hasReached(TopicPartition partition, EpochOffset end) {
