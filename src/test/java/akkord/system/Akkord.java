@@ -107,6 +107,7 @@ public final class Akkord {
         // The build's own JVM options are not the command's.
         builder.environment().remove("JAVA_TOOL_OPTIONS");
         if (!IN_A_SOAK) addJvmOptions(builder, SHORT_LIVED);
+        addJvmOptions(builder, LoopTaskLimit.jvmOption());
         return builder;
     }
 

@@ -224,7 +224,7 @@ class PackagesTest {
         environment.put("PATH", "/usr/bin:/bin");
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("HOME", work.toString());
-        environment.put("AKKORD_JVM_OPTS", "-XX:TieredStopAtLevel=1");
+        environment.put("AKKORD_JVM_OPTS", "-XX:TieredStopAtLevel=1 " + LoopTaskLimit.jvmOption());
         // else a first start leaves a process behind that makes one
         environment.put("AKKORD_ARCHIVE", "off");
         return builder;

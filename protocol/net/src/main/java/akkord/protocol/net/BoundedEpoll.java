@@ -11,6 +11,7 @@ import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasRoom whether the rest of one socket's bytes may be read at once
  */
-record BoundedEpoll(IoHandler epoll, BooleanSupplier hasRoom) implements IoHandler {
+record BoundedEpoll(IoHandler epoll, Executor loop, BooleanSupplier hasRoom) implements IoHandler {
 
     private record Event(EpollIoOps ops) implements EpollIoEvent {}
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        Socket socket = new Socket((EpollIoHandle) handle, hasRoom);
+        Socket socket = new Socket((EpollIoHandle) handle, loop, hasRoom);
         socket.registration = epoll.register(socket);
         return socket;
     }
@@ -65,18 +66,21 @@ record BoundedEpoll(IoHandler epoll, BooleanSupplier hasRoom) implements IoHandl
     /** Stands between a channel and epoll, in both directions. Event loop only. */
     private static final class Socket implements EpollIoHandle, IoRegistration {
         private final EpollIoHandle channel;
+        private final Executor loop;
         private final BooleanSupplier hasRoom;
         private @Nullable IoRegistration registration;
         private EpollIoOps wanted = EpollIoOps.NONE;
         private boolean hidesClose;
 
-        Socket(EpollIoHandle channel, BooleanSupplier hasRoom) {
+        Socket(EpollIoHandle channel, Executor loop, BooleanSupplier hasRoom) {
             this.channel = channel;
+            this.loop = loop;
             this.hasRoom = hasRoom;
         }
 
         @Override
         public void handle(IoRegistration from, IoEvent event) {
+            if (loop instanceof WatchedLoop watched) watched.beginTask();
             EpollIoOps ready = ((EpollIoEvent) event).ops();
             if (hidesClose && !wanted.contains(EpollIoOps.EPOLLIN)) {
                 // The channel would read at the report of a reset, and TLS would then ask for the rest of a record.

@@ -69,6 +69,6 @@ public enum Transport {
      */
     public IoHandlerFactory handlers(BooleanSupplier hasRoom) {
         IoHandlerFactory own = handlers();
-        return this == EPOLL ? loop -> new BoundedEpoll(own.newHandler(loop), hasRoom) : own;
+        return this == EPOLL ? loop -> new BoundedEpoll(own.newHandler(loop), loop, hasRoom) : own;
     }
 }

@@ -9,6 +9,7 @@ import akkord.protocol.net.ConnectionLimits;
 import akkord.protocol.net.CountedBytes;
 import akkord.protocol.net.PendingLogins;
 import akkord.protocol.net.Transport;
+import akkord.protocol.net.WatchedLoops;
 import akkord.protocol.partition.EventLoops;
 import akkord.protocol.roster.RosterEntry;
 import akkord.protocol.security.listener.ListenerSecurity;
@@ -19,9 +20,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
@@ -76,10 +75,8 @@ public final class Listener {
         this.limits = new ConnectionLimits(settings.connectionCounts());
         this.followers = new FollowerPlaces(services.isOtherNode());
         this.memory = SharedMemory.of(settings, services.memory().limits());
-        this.loops = new MultiThreadIoEventLoopGroup(
-                settings.eventLoops(),
-                new DefaultThreadFactory("akkord-kafka", true),
-                transport.handlers(() -> services.memory().hasPlenty(Pool.KAFKA_RECEIVING)));
+        this.loops = new WatchedLoops(settings.eventLoops(), "akkord-kafka", transport.handlers(() -> services.memory()
+                .hasPlenty(Pool.KAFKA_RECEIVING)));
     }
 
     /** Fails with {@link java.io.IOException} if the address cannot be bound. */

@@ -6,6 +6,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.kafka.peer.PeerSecurity;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.net.WatchedLoops;
 import akkord.protocol.partition.EventLoops;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.PartitionCommand;
@@ -13,8 +14,6 @@ import akkord.protocol.replica.ReplicaFetchers;
 import akkord.protocol.security.listener.ListenerSecurity;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,10 +56,7 @@ public final class KafkaReplicaFetchers implements ReplicaFetchers {
             MetadataCache metadata,
             ListenerSecurity interBroker,
             MemoryBudget memory) {
-        this.group = new MultiThreadIoEventLoopGroup(
-                1,
-                new DefaultThreadFactory("akkord-replica", true),
-                settings.transport().handlers());
+        this.group = new WatchedLoops(1, "akkord-replica", settings.transport().handlers());
         this.loop = group.next();
         this.environment =
                 new FetchEnvironment(settings, loop, nodeId, metadata, new PeerSecurity(interBroker), memory);
