@@ -3,12 +3,23 @@ package akkord.system.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.grpc.v1.ListTopicsRequest;
+import akkord.protocol.grpc.v1.ListTopicsResponse;
+import akkord.protocol.grpc.v1.TopicsMethods;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -128,6 +139,83 @@ class HttpBadInputTest {
         assertThat(raw("GET /topics HTTP/1.1\r\nHost: " + host + "\r\nOrigin: http://" + host
                         + "\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 " + status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "other.example:8080,http://other.example:8080,application/grpc,421",
+        "other.example:8080,http://other.example:8080,application/grpc-web+proto,421",
+        "127.0.0.1:8080,http://other.example,application/grpc,403",
+        "127.0.0.1:8080,null,application/grpc+proto,403"
+    })
+    void aPageOfAnotherSiteCannotCallGrpc(String host, String origin, String type, int status) {
+        http.post("/topics/bad", ONE).succeeded();
+        String deleteTopicBad = "\0\0\0\0\5\n\3bad";
+        assertThat(raw("POST /akkord.v1.Topics/Delete HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin
+                        + "\r\nContent-Type: " + type + "\r\nContent-Length: 10\r\nConnection: close\r\n\r\n"
+                        + deleteTopicBad))
+                .startsWith("HTTP/1.1 " + status);
+        http.get("/topics/bad").succeeded();
+    }
+
+    @Test
+    void aGrpcClientReachesTheNodeByAnyName() throws Exception {
+        ManagedChannel channel = ManagedChannelBuilder.forTarget(NODE.node().server())
+                .usePlaintext()
+                .overrideAuthority("log.example.org:8080")
+                .build();
+        try {
+            CompletableFuture<Status> ended = new CompletableFuture<>();
+            ClientCall<ListTopicsRequest, ListTopicsResponse> call =
+                    channel.newCall(TopicsMethods.LIST, CallOptions.DEFAULT);
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            ended.complete(status);
+                        }
+                    },
+                    new Metadata());
+            call.request(1);
+            call.sendMessage(ListTopicsRequest.getDefaultInstance());
+            call.halfClose();
+            assertThat(ended.get(1, TimeUnit.MINUTES).getCode()).isEqualTo(Status.Code.OK);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void aBrowsersGetThatNamesNoSiteDoesNotAdvanceAConsumer() {
+        http.post("/topics/unmarked", ONE).succeeded();
+        String instance = "/consumers/unmarked/instances/one";
+        http.post("/consumers/unmarked", "{'name':'one','format':'json','auto.offset.reset':'earliest'}")
+                .succeeded();
+        http.post(instance + "/assignments", "{'partitions':[{'topic':'unmarked','partition':0}]}");
+        Http browser =
+                http.with("User-Agent", "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0");
+
+        browser.get(instance + "/records?timeout=30000").refused(403, "which site");
+
+        assertThat(http.get(instance + "/records?timeout=30000")
+                        .succeeded()
+                        .path(0)
+                        .path("offset")
+                        .asInt(-1))
+                .isZero();
+        browser.with("Referer", "http://" + NODE.node().server() + "/")
+                .get("/topics")
+                .succeeded();
+        http.with("User-Agent", "Mozilla/5.0 (Windows NT 10.0; en-US) PowerShell/7.4.0")
+                .get("/topics")
+                .succeeded();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/,200", "/console/pages/app.js,200", "/console/sign-on,403", "/openapi.json,403", "/nothing,403"})
+    void otherSitesMayLinkOnlyToTheConsolesFiles(String path, int status) {
+        assertThat(raw("GET " + path + " HTTP/1.0\r\nSec-Fetch-Site: cross-site\r\n\r\n"))
+                .contains("HTTP/1.1 " + status);
     }
 
     @Test

@@ -302,6 +302,12 @@ class ManagementApiTest {
                 .contains(" 400 ", "at most");
         assertThat(exchange("POST /api/definitions" + head + "Origin: http://other.example\r\n\r\n"))
                 .contains(" 403 ");
+        for (String mark : List.of(
+                "Referer: http://other.example/",
+                "Sec-Fetch-Site: cross-site",
+                "User-Agent: Mozilla/5.0 Gecko/20100101"))
+            assertThat(exchange("GET /api/aliveness-test/%2F" + head + mark + "\r\n\r\n"))
+                    .contains(" 403 ");
         assertThat(exchange("no HTTP at all\r\n\r\n")).contains(" 400 ");
     }
 

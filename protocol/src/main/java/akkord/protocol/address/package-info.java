@@ -1,4 +1,7 @@
-/** Resolves the host names of other nodes away from event loops and dispatchers. Uses only the JDK and {@code Hosts}. */
+/**
+ * Host names: resolves those of other nodes away from event loops and dispatchers, and decides which names and sites an HTTP port serves.
+ * Uses only the JDK, the settings and {@code Hosts}.
+ */
 @NullMarked
 package akkord.protocol.address;
 

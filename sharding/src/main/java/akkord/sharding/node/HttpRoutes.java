@@ -38,7 +38,10 @@ final class HttpRoutes {
 
     static Door prepare(NodeServices services, NodeParts node) {
         GrpcDoor grpc = GrpcDoor.prepare(
-                services, node.settings().host(), node.addresses().grpcPort());
+                services,
+                node.settings().host(),
+                node.settings().advertisedHost(),
+                node.addresses().grpcPort());
         return () -> open(services, grpc, node);
     }
 
@@ -73,7 +76,7 @@ final class HttpRoutes {
         routes.addAll(new RegistryRoutes(context.system()).all());
         routes.addAll(new ProduceRoutes(bodies).all());
         routes.addAll(new FollowRoutes(bodies).all());
-        routes.addAll(new WebSocketRoutes(context).all(services.webSockets()));
+        routes.addAll(WebSocketRoutes.all(services.webSockets()));
         routes.addAll(SqlRoutes.all(context.system()));
         routes.addAll(CatalogRoutes.all());
         ConsumerRoutes consumers = new ConsumerRoutes(context, held, TopicRegex::names);

@@ -2,7 +2,8 @@ package akkord.protocol.net;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import akkord.protocol.address.AllowedHosts;
+import akkord.protocol.address.SitePolicy;
+import akkord.protocol.config.SecurityProtocol;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.metrics.Metric;
@@ -216,12 +217,10 @@ public final class DoorListener {
     }
 
     private WebSocketUpgrade upgrade(DoorConnection connection) {
-        Config http = port.config().getConfig("akkord.http");
-        WebSocketHandshake handshake = new WebSocketHandshake(
-                subprotocols,
-                connection.security().protocol(),
-                AllowedHosts.of(http.getStringList("allowed-hosts"), port.advertisedHost()),
-                http.getStringList("allowed-origins"));
+        SecurityProtocol security = connection.security().protocol();
+        SitePolicy sites = SitePolicy.of(
+                port.config().getConfig("akkord.http"), security != SecurityProtocol.PLAINTEXT, port.advertisedHost());
+        WebSocketHandshake handshake = new WebSocketHandshake(subprotocols, security, sites);
         return new WebSocketUpgrade(connection, handshake, messageType, () -> onConnection.accept(connection));
     }
 

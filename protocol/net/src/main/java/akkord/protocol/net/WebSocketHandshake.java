@@ -2,7 +2,7 @@ package akkord.protocol.net;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import akkord.protocol.address.AllowedHosts;
+import akkord.protocol.address.SitePolicy;
 import akkord.protocol.config.SecurityProtocol;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
@@ -10,15 +10,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Answers the opening handshake of a WebSocket (RFC 6455, section 4.2), at any path. The port serves nothing else.
- *
- * @param origins the other sites whose pages may connect without a password
- */
-record WebSocketHandshake(
-        List<String> subprotocols, SecurityProtocol security, AllowedHosts hosts, List<String> origins) {
+/** Answers the opening handshake of a WebSocket (RFC 6455, section 4.2), at any path. The port serves nothing else. */
+record WebSocketHandshake(List<String> subprotocols, SecurityProtocol security, SitePolicy sites) {
 
     static final int REQUEST_BYTES_MAX = 8 << 10;
 
@@ -36,8 +30,13 @@ record WebSocketHandshake(
                 || !header(request, "Upgrade").equalsIgnoreCase("websocket")
                 || !header(request, "Sec-WebSocket-Version").equals("13"))
             return refusal("426 Upgrade Required", "this port serves only WebSocket, version 13");
-        Response foreign = refusalOfSite(header(request, "Origin"), header(request, "Host"));
-        if (foreign != null) return foreign;
+        // A browser always sends an Origin here. It lends a page no password for a login inside the WebSocket.
+        Optional<SitePolicy.Rejection> foreign =
+                security.hasSasl() || header(request, "Origin").isEmpty()
+                        ? Optional.empty()
+                        : sites.check(header(request, "Host"), name -> header(request, name));
+        if (foreign.isPresent())
+            return refusal(foreign.get().status() + " Refused", foreign.get().message());
         List<String> offered = Splitter.on(',')
                 .trimResults()
                 .omitEmptyStrings()
@@ -52,20 +51,6 @@ record WebSocketHandshake(
                         + chosen.map(name -> "Sec-WebSocket-Protocol: " + name + "\r\n")
                                 .orElse("")
                         + "Sec-WebSocket-Accept: " + accepted(key) + "\r\n\r\n");
-    }
-
-    /** Without passwords, a page of another site could use its visitor's network access and client certificate. */
-    private @Nullable Response refusalOfSite(String origin, String authority) {
-        if (security.hasSasl() || origin.isEmpty() || origins.contains(origin)) return null;
-        // Some clients that are no browsers send the port's own address as their origin.
-        if (!origin.replaceFirst("^\\w+://", "").equalsIgnoreCase(authority))
-            return refusal(
-                    "403 Forbidden",
-                    "pages of other sites may not use this port, unless akkord.http.allowed-origins names them");
-        String host = authority.replaceAll(":\\d+$|[\\[\\]]", "");
-        return security.isEncrypted() || hosts.allows(host)
-                ? null
-                : refusal("421 Misdirected Request", AllowedHosts.refusal(host));
     }
 
     /** Returns the header's values, separated by commas. */

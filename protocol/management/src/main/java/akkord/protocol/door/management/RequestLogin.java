@@ -2,7 +2,7 @@ package akkord.protocol.door.management;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import akkord.protocol.address.AllowedHosts;
+import akkord.protocol.address.SitePolicy;
 import akkord.protocol.config.SecurityProtocol;
 import akkord.protocol.door.management.api.ApiError;
 import akkord.protocol.net.DoorConnection;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 record RequestLogin(NodeServices services, DoorPort port, DoorConnection connection) {
     /** @throws ApiError if the request comes from a page of another site, or its credentials are malformed */
     CompletionStage<Client> check(HttpHeaders headers) {
-        requireOwnSite(headers.get("Origin", ""), headers.get("Host", ""));
+        requireOwnSite(headers);
         String library = headers.get("User-Agent", "");
         return services.logIn(
                         connection.security(),
@@ -38,14 +38,14 @@ record RequestLogin(NodeServices services, DoorPort port, DoorConnection connect
                 });
     }
 
-    /** A browser lends its network access and a remembered password to any page. This port has no pages of its own. */
-    private void requireOwnSite(String origin, String authority) {
-        if (!origin.isEmpty() && !origin.replaceFirst("^\\w+://", "").equalsIgnoreCase(authority))
-            throw new ApiError(403, "forbidden", "pages of other sites may not use this port");
-        String host = authority.replaceAll(":\\d+$|[\\[\\]]", "");
-        if (connection.security().protocol() == SecurityProtocol.PLAINTEXT
-                && !AllowedHosts.of(port.config().getStringList("akkord.http.allowed-hosts"), port.advertisedHost())
-                        .allows(host)) throw new ApiError(421, "misdirected_request", AllowedHosts.refusal(host));
+    private void requireOwnSite(HttpHeaders headers) {
+        boolean isSecured = connection.security().protocol() != SecurityProtocol.PLAINTEXT;
+        SitePolicy.of(port.config().getConfig("akkord.http"), isSecured, port.advertisedHost())
+                .check(headers.get("Host", ""), name -> headers.get(name, ""))
+                .ifPresent(why -> {
+                    throw new ApiError(
+                            why.status(), why.status() == 421 ? "misdirected_request" : "forbidden", why.message());
+                });
     }
 
     private static Credentials credentials(String authorization) {

@@ -5,6 +5,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.javadsl.TLSPlacebo;
+import akkord.protocol.address.SitePolicy;
 import akkord.protocol.door.grpc.port.HttpPort;
 import akkord.protocol.door.grpc.port.PortAccess;
 import akkord.protocol.services.access.DoorSecurity;
@@ -24,12 +25,13 @@ public final class GrpcDoor {
     private final DoorSettings settings;
     private final HealthService health;
     private final HttpPort server;
+    private final SiteCheck sites;
     private final PortPage page;
     private final GuardedRequests requests;
     private final String host;
     private final int port;
 
-    private GrpcDoor(NodeServices services, String host, int port) {
+    private GrpcDoor(NodeServices services, String host, String advertisedHost, int port) {
         this.host = host;
         this.port = port;
         ActorSystem<?> system = services.system();
@@ -37,6 +39,11 @@ public final class GrpcDoor {
         page = new PortPage(system, settings.refusedDrainBytesMax());
         health = services.health();
         requests = new GuardedRequests(services, settings);
+        boolean isSecured = requests.isEncrypted() || !requests.schemes().isEmpty();
+        sites = new SiteCheck(
+                SitePolicy.of(system.settings().config().getConfig("akkord.http"), isSecured, advertisedHost),
+                system,
+                settings.refusedDrainBytesMax());
         server = new HttpPort(
                 system.classicSystem(), serverSettings(system.settings().config()), protection(services.security()));
     }
@@ -55,8 +62,8 @@ public final class GrpcDoor {
      *
      * @param port 0: any free one, see {@link OpenDoor#port}
      */
-    public static GrpcDoor prepare(NodeServices services, String host, int port) {
-        return new GrpcDoor(services, host, port);
+    public static GrpcDoor prepare(NodeServices services, String host, String advertisedHost, int port) {
+        return new GrpcDoor(services, host, advertisedHost, port);
     }
 
     /** Authenticates the plain HTTP requests on this port. */
@@ -75,10 +82,9 @@ public final class GrpcDoor {
 
     /** @param plainHttp handles the requests that are not gRPC, and authenticates them with {@link #access} */
     public CompletionStage<OpenDoor> open(Function<HttpRequest, CompletionStage<HttpResponse>> plainHttp) {
-        return server.bind(
-                        host,
-                        port,
-                        request -> PortPage.isForIt(request) ? plainHttp.apply(request) : requests.serve(request))
+        Function<HttpRequest, CompletionStage<HttpResponse>> routes =
+                request -> PortPage.isForIt(request) ? plainHttp.apply(request) : requests.serve(request);
+        return server.bind(host, port, request -> sites.serve(request, routes))
                 .thenApply(binding -> new OpenDoor(binding, server, health, settings.unbindDeadline()));
     }
 

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the requests that are not gRPC. A request is matched with its route, checked for its origin, authenticated,
- * read, and handled, in this order.
+ * Serves the requests that are not gRPC. The port has checked their Host and Origin. A request is matched with its route,
+ * authenticated, read, and handled, in this order.
  */
 public final class HttpDoor {
 
@@ -33,7 +33,7 @@ public final class HttpDoor {
     private final PortAccess access;
     private final int requestsMax;
     private final RouteTable table;
-    private final SitePolicy sites;
+    private final Cors cors;
     private final Bodies bodies;
     private final OpenStreams streams;
     private final CallerLimit requests;
@@ -48,7 +48,7 @@ public final class HttpDoor {
         all.add(OpenApi.route(context, () -> all));
         all.addAll(routes);
         table = new RouteTable(all);
-        sites = SitePolicy.of(context, settings);
+        cors = new Cors(settings.allowedOrigins());
         bodies = new Bodies(context.system(), settings);
         streams = new OpenStreams(settings, bodies, context.stopping());
     }
@@ -63,10 +63,9 @@ public final class HttpDoor {
     }
 
     private CompletionStage<HttpResponse> route(HttpRequest request, RequestBody body) {
-        if (SitePolicy.isPreflight(request)) return completedFuture(sites.preflight(request, table.methods(request)));
+        if (Cors.isPreflight(request)) return completedFuture(Cors.preflight(request, table.methods(request)));
         RouteTable.Match match = table.find(request);
         if (match.route().isOpen()) return handle(request, match, body.withoutCredentials(), null);
-        sites.check(request, match.route().isPage());
         return access.authenticate(request)
                 .thenCompose(client -> counted(client.caller(), request, () -> handle(request, match, body, client)));
     }
@@ -121,7 +120,7 @@ public final class HttpDoor {
     }
 
     private HttpResponse finished(HttpRequest request, HttpResponse response) {
-        HttpResponse whole = response.addHeaders(sites.permissions(request))
+        HttpResponse whole = response.addHeaders(cors.permissions(request))
                 .addHeaders(DEFAULT_HEADERS.stream()
                         .filter(header -> response.getHeader(header.name()).isEmpty())
                         .toList());

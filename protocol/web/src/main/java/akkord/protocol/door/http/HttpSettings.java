@@ -6,7 +6,6 @@ import java.util.List;
 
 /** The settings in {@code akkord.http} that all routes share; reference.conf explains each. */
 record HttpSettings(
-        List<String> allowedHosts,
         List<String> allowedOrigins,
         int bodyBytesMax,
         Duration bodyTimeout,
@@ -21,7 +20,6 @@ record HttpSettings(
 
     static HttpSettings from(Config http) {
         return new HttpSettings(
-                http.getStringList("allowed-hosts"),
                 http.getStringList("allowed-origins"),
                 (int) Math.min(1 << 30, http.getBytes("body-size-max")),
                 http.getDuration("body-timeout"),

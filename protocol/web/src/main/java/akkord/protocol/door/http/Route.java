@@ -61,11 +61,6 @@ public record Route(
         return new Builder("DELETE", path, summary);
     }
 
-    /** Whether the route serves HTML. Other sites may link to such a route. */
-    boolean isPage() {
-        return answers.stream().anyMatch(answer -> answer.mediaType().equals("text/html"));
-    }
-
     /** A route that has no handler yet. */
     public static final class Builder {
 

@@ -66,9 +66,9 @@ final class RouteTable {
         return matches(request).map(match -> match.route().method()).distinct().collect(Collectors.joining(", "));
     }
 
-    /** Only open routes and pages serve HEAD: on a consumer's route it would skip records without returning them. */
+    /** Only open routes serve HEAD: on a consumer's route it would skip records without returning them. */
     private static boolean serves(Route route, String method) {
-        boolean asGet = method.equals("HEAD") && (route.isOpen() || route.isPage());
+        boolean asGet = method.equals("HEAD") && route.isOpen();
         return route.method().equals(asGet ? "GET" : method);
     }
 

@@ -24,13 +24,9 @@ import java.util.List;
 /** Upgrades requests to the WebSockets of other doors, and copies bytes between the two. */
 public final class WebSocketRoutes {
 
-    private final SitePolicy sites;
+    private WebSocketRoutes() {}
 
-    public WebSocketRoutes(HttpContext context) {
-        sites = SitePolicy.of(context, HttpSettings.from(context.config()));
-    }
-
-    public List<Route> all(List<WebSocketEndpoint> endpoints) {
+    public static List<Route> all(List<WebSocketEndpoint> endpoints) {
         return endpoints.stream()
                 .map(endpoint -> Route.get(endpoint.path(), endpoint.summary())
                         .answers(101)
@@ -39,9 +35,7 @@ public final class WebSocketRoutes {
                 .toList();
     }
 
-    private HttpResponse upgrade(HttpRequest request, WebSocketEndpoint endpoint) {
-        // A foreign page could otherwise use the visitor's network access and client certificate.
-        sites.check(request, false);
+    private static HttpResponse upgrade(HttpRequest request, WebSocketEndpoint endpoint) {
         WebSocketUpgrade upgrade = request.getAttribute(AttributeKeys.webSocketUpgrade)
                 .orElseThrow(() ->
                         new HttpError(426, "this is a WebSocket; open it with a client for those, over HTTP/1.1"));

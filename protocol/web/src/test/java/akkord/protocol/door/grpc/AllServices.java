@@ -28,7 +28,7 @@ final class AllServices {
     }
 
     static CompletionStage<OpenDoor> bind(ActorSystem<?> system, DoorContext context, String host, int port) {
-        return GrpcDoor.prepare(new AllServices(system, context).forDoors, host, port)
+        return GrpcDoor.prepare(new AllServices(system, context).forDoors, host, host, port)
                 .open();
     }
 }
