@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.client.Admin;
 import akkord.client.ProducerRecord;
+import akkord.protocol.grpc.engine.LiveCheckpoint;
+import akkord.protocol.grpc.engine.LiveDefinition;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
+import akkord.protocol.grpc.v1.BackupsMethods;
+import akkord.protocol.grpc.v1.RestoreLiveQueryRequest;
 import akkord.protocol.grpc.v1.TopicsMethods;
 import akkord.system.Eventually;
+import com.google.protobuf.ByteString;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -246,6 +252,51 @@ class LiveQueriesTest {
         }
         awaitStatus("pages", "|pages|0|2|");
         Rows.run(sql, "DROP LIVE QUERY pages");
+    }
+
+    @Test
+    void aRestoredQueryInTheOldDialectIsPausedUntilItIsResumedInTodays() throws Exception {
+        node.topic("crates", "{'n':1,'s':'a'}", "{'n':5,'s':'a'}");
+        node.create("halves", 1);
+        restoreInOldDialect("halves", "SELECT n / 2 AS half FROM crates");
+        restoreInOldDialect("words", "SELECT s ~ 'a\\b' AS found FROM crates");
+
+        assertThat(Rows.of(sql, "DESCRIBE LIVE QUERY halves").get(0))
+                .startsWith("halves|paused|null|crates|halves|1|0|")
+                .contains("dialect of Akkord 0.3.0", "RESUME LIVE QUERY");
+        assertThat(Rows.error(sql, "RESUME LIVE QUERY words").getMessage()).contains("write \\y");
+        Rows.run(sql, "ALTER LIVE QUERY words AS SELECT s ~ 'a\\y' AS found FROM crates");
+        for (String name : List.of("halves", "words")) Rows.run(sql, "RESUME LIVE QUERY " + name);
+
+        awaitRows("SELECT _value FROM halves", "{\"half\":2.5}");
+        awaitRows("SELECT _value FROM words", "{\"found\":true}");
+        awaitStatus("halves", "|running|1|crates|halves|0|1|0|0|null");
+        for (String name : List.of("halves", "words")) Rows.run(sql, "DROP LIVE QUERY " + name);
+    }
+
+    /** Stores a query as 0.3.0 did, which has read the first record of {@code crates}. */
+    private void restoreInOldDialect(String name, String select) throws InterruptedException {
+        try (Admin admin = node.client.admin()) {
+            LiveDefinition definition = LiveDefinition.newBuilder()
+                    .setId(name)
+                    .setSelect(select)
+                    .setOutputTopic(name)
+                    .setOwner("User:ANONYMOUS")
+                    .setOwnerAddress(
+                            ByteString.copyFrom(InetAddress.getLoopbackAddress().getAddress()))
+                    .setStart(LiveCheckpoint.newBuilder()
+                            .setTopic("crates")
+                            .setTopicId(admin.describeTopic("crates").getId())
+                            .addReadBelow(1)
+                            .addReplayFrom(1))
+                    .build();
+            admin.call(
+                    BackupsMethods.RESTORE_LIVE_QUERY,
+                    RestoreLiveQueryRequest.newBuilder()
+                            .setName(name)
+                            .setDefinition(definition.toByteString())
+                            .build());
+        }
     }
 
     private void write(String topic, String... values) throws Exception {

@@ -45,14 +45,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
 
     private long execute() {
         SqlRequest request = statement.getRequest();
-        boolean isLegacy = statement.hasTarget()
-                ? statement.getTarget().getKeepsOldResults()
-                        || statement.getTarget().getHasLegacyDialect()
-                : setup.getLegacyDialect();
-        Topics topics = new Topics(
-                link,
-                setup.toBuilder().setLegacyDialect(isLegacy).build(),
-                statement.getCheckpoint().getColumnsList());
+        Topics topics = new Topics(link, setup, statement.getCheckpoint().getColumnsList());
         Optional<KeyLookup> lookup =
                 statement.hasLive() || !statement.getDefinesView().isEmpty()
                         ? Optional.empty()
@@ -77,7 +70,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
 
     private long lookUp(KeyLookup lookup, Topics topics) {
         SqlRequest request = statement.getRequest();
-        boolean usesPostgresTypes = request.getPostgresTypes() && !setup.getLegacyDialect();
+        boolean usesPostgresTypes = request.getPostgresTypes();
         return database.get()
                 .withPrepared(
                         new PreparedQuery.Text(

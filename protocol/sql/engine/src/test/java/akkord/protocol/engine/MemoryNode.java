@@ -63,8 +63,7 @@ final class MemoryNode {
     long malformedOffset = -1;
     /** The Avro schema with the id 1; empty if the user may not read it. */
     String schema = "";
-    /** The setting {@code akkord.sql.legacy-dialect}. */
-    boolean hasLegacyDialect;
+
     /** The notices of the last statement. */
     final List<String> notices = new ArrayList<>();
     /** The number of records that the last statement's queries have returned. */
@@ -140,7 +139,7 @@ final class MemoryNode {
         session.link.received(ToEngine.newBuilder().setDemand(Integer.MAX_VALUE).build());
         new StatementRun(
                         DATABASE,
-                        SETUP.toBuilder().setLegacyDialect(hasLegacyDialect).build(),
+                        SETUP,
                         session.link,
                         statement.setUser("akkord").build())
                 .run();

@@ -267,16 +267,6 @@ class NamedQueriesTest {
     }
 
     @Test
-    void aQueryOfAnEarlierReleaseKeepsBinaryArithmetic() {
-        node.write("t", "{'a':0.1,'b':2.5}");
-        NamedQuery query = new NamedQuery(node, "SELECT a * 3 AS x, b::int AS y FROM t");
-        query.statement.getTargetBuilder().setKeepsOldResults(true);
-        query.run();
-
-        assertThat(node.rows("SELECT x, y FROM out")).containsExactly("0.30000000000000004|2");
-    }
-
-    @Test
     void tableRowsAreRewrittenWhenAColumnIsRenamed() {
         node.write("t", "{'g':'a','n':1}");
         NamedQuery query = new NamedQuery(node, "SELECT g, sum(n) FROM t GROUP BY g");
@@ -470,10 +460,9 @@ class NamedQueriesTest {
     }
 
     @Test
-    void aQueryFromBelowLevelFiveKeepsTheFormOfItsResults() {
-        node.write("t", "a={'n':'five'}", "a={'n':5}", "b={'n':7}");
+    void aCheckpointWithoutColumnsIsContinuedAtItsOffset() {
+        node.write("t", "a={'n':3}", "a={'n':5}", "b={'n':7}");
         NamedQuery query = new NamedQuery(node, "SELECT n / 2 AS half FROM t");
-        query.statement.getTargetBuilder().setKeepsOldResults(true);
         query.statement
                 .getCheckpointBuilder()
                 .setTopic("t")
@@ -482,29 +471,10 @@ class NamedQueriesTest {
                 .addReplayFrom(2);
 
         query.run();
-        query.statement.getTargetBuilder().setKeepsOldResults(false);
         query.run(writing("t", "b={'n':7}", "b="));
 
-        assertThat(node.read("out")).containsExactly("{'half':3}", "b={'half':3.5}", "b=");
-        assertThat(node.log("out")).extracting(FetchedRecord::getTimestampMs).containsExactly(0L, 4000L, 5000L);
-    }
-
-    @Test
-    void aQueryKeepsItsDialectOnEveryNode() {
-        node.write("t", "{'s':'a b','d':[1,2]}");
-        String select = "SELECT regexp_matches(s, 'a\\b') AS m, d::jsonb::text AS d FROM t";
-        NamedQuery old = new NamedQuery(node, select);
-        old.statement.getTargetBuilder().setKeepsOldResults(true);
-        NamedQuery legacy = new NamedQuery(node, select);
-        legacy.statement.getTargetBuilder().setHasLegacyDialect(true);
-
-        old.run();
-        legacy.run();
-        node.hasLegacyDialect = true;
-        new NamedQuery(node, select.replace("\\b", "\\y")).run();
-
-        assertThat(node.read("out"))
-                .containsExactly("{'m':true,'d':'[1,2]'}", "{'m':true,'d':'[1,2]'}", "{'m':['a'],'d':'[1, 2]'}");
+        assertThat(node.read("out")).containsExactly("b={'half':3.5}", "b={'half':3.5}", "b=");
+        assertThat(node.log("out")).extracting(FetchedRecord::getTimestampMs).containsExactly(3000L, 4000L, 5000L);
     }
 
     @Test

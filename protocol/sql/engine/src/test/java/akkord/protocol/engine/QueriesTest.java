@@ -28,14 +28,11 @@ class QueriesTest {
     }
 
     @Test
-    void aPathAfterJsonIsAKeyWithANoticeExceptInTheLegacyDialect() {
+    void aPathAfterJsonIsAKeyWithANotice() {
         String query = "SELECT items->>'$[0].sku', _value->>'$.items[*].sku' FROM orders LIMIT 1";
 
         assertThat(node.rows(query)).containsExactly("null|{x,y}");
         assertThat(node.notices).singleElement().asString().contains("json_extract");
-        node.hasLegacyDialect = true;
-        assertThat(node.rows(query)).containsExactly("x|{x,y}");
-        assertThat(node.notices).isEmpty();
     }
 
     @Test
@@ -119,27 +116,25 @@ class QueriesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            s ~ 'a\\b' FROM t; write \\y; t
-            s ~ (s || '\\b') FROM t; write \\y; t
-            s SIMILAR TO 'a\\b' FROM t; write \\y; t
-            regexp_replace(s, s || '\\B', '') FROM t; write \\y; a
-            count(DISTINCT s) = '1.4' FROM t; cast the value to numeric; t
-            make_date(2026, 1, 1) EXCEPT SELECT 'Jan 1 2026'; type of the other side; 2026-01-01
-            (SELECT to_json(g) FROM (SELECT 1 AS a) g) FROM generate_series(1, 1) g; nearer table; {"a":1}
-            (ARRAY[[1, 2]])[1]; write list_extract; {1,2}
-            '03/04/26'::date; four-digit year; 0003-04-26
-            0x10; must be decimal; 0
-            x'1f'; bit strings; \\x1f
-            "S" FROM t; column "S" does not exist; a
+            s ~ 'a\\b' FROM t; write \\y
+            s ~ (s || '\\b') FROM t; write \\y
+            s SIMILAR TO 'a\\b' FROM t; write \\y
+            regexp_replace(s, s || '\\B', '') FROM t; write \\y
+            count(DISTINCT s) = '1.4' FROM t; cast the value to numeric
+            make_date(2026, 1, 1) EXCEPT SELECT 'Jan 1 2026'; type of the other side
+            (SELECT to_json(g) FROM (SELECT 1 AS a) g) FROM generate_series(1, 1) g; nearer table
+            (ARRAY[[1, 2]])[1]; write list_extract
+            '03/04/26'::date; four-digit year
+            0x10; must be decimal
+            x'1f'; bit strings
+            "S" FROM t; column "S" does not exist
             """)
-    void anotherMeaningThanInPostgresIsRefusedExceptInTheLegacyDialect(String select, String advice, String legacy) {
+    void anotherMeaningThanInPostgresIsRefused(String select, String advice) {
         node.write("t", "{'s':'a','d':[1]}", "{'s':'a','d':[1.0]}");
 
         assertThatThrownBy(() -> node.rows("SELECT " + select))
                 .hasMessageContaining(advice)
                 .hasMessageNotContaining("akkord.");
-        node.hasLegacyDialect = true;
-        assertThat(node.rows("SELECT " + select)).containsOnly(legacy);
     }
 
     @Test
@@ -173,17 +168,15 @@ class QueriesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            * FROM (SELECT 1 a, 2 b) JOIN (SELECT 3 c, 2 b) USING (b); 2|1|3; 1|2|3
-            (SELECT to_json(t) FROM (SELECT 1 AS a) t) FROM (SELECT 5 AS t); 5; {"a":1}
-            pg_typeof(n + 1), pg_typeof(_key) FROM orders LIMIT 1; bigint|text; bigint|varchar
-            count(*) FROM (SELECT _timestamp FROM orders EXCEPT SELECT '1970-01-01T00:00:01Z'); 1; 2
-            max(_timestamp)::date FROM orders EXCEPT SELECT 'all of 2026'; 1970-01-01; 1970-01-01
+            * FROM (SELECT 1 a, 2 b) JOIN (SELECT 3 c, 2 b) USING (b); 2|1|3
+            (SELECT to_json(t) FROM (SELECT 1 AS a) t) FROM (SELECT 5 AS t); 5
+            pg_typeof(n + 1), pg_typeof(_key) FROM orders LIMIT 1; bigint|text
+            count(*) FROM (SELECT _timestamp FROM orders EXCEPT SELECT '1970-01-01T00:00:01Z'); 1
+            max(_timestamp)::date FROM orders EXCEPT SELECT 'all of 2026'; 1970-01-01
             """)
-    void onlyTheLegacyDialectKeepsAnEarlierResult(String select, String result, String legacy) {
+    void namesAndSetOperationsHavePostgresResults(String select, String result) {
         assertThat(node.rows("SELECT " + select)).containsExactly(result);
         assertThat(node.notices).isEmpty();
-        node.hasLegacyDialect = true;
-        assertThat(node.rows("SELECT " + select)).containsExactly(legacy);
     }
 
     @Test
@@ -197,8 +190,6 @@ class QueriesTest {
         assertThat(types(lookup, true)).containsExactly("jsonb");
         assertThat(types(lookup, false)).containsExactly("json");
         assertThat(node.rows("DESCRIBE orders")).contains("items|jsonb");
-        node.hasLegacyDialect = true;
-        assertThat(types(nested, true)).containsOnly("json");
     }
 
     private List<String> types(String query, boolean usesPostgresTypes) {

@@ -15,25 +15,23 @@ class ValueTypesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            1e-1 + 2e-1; 0.3; 0.30000000000000004
-            floor(x / 0.1) FROM unnest(ARRAY[0.3]) x; 3; 2
-            5 / 4 = '1.4'::text; f; t
-            x = '1.4'::text FROM generate_series(1, 1) x; f; t
-            nullif(1, s) FROM (SELECT '1.' || 4 AS s) t; 1; null
-            0.1::real = 0.1; f; t
-            '2026-01-01 10:00:00.126'::timestamp(2); 2026-01-01 10:00:00.13; 2026-01-01 10:00:00.126
-            '10:00:00.1234567'::time; 10:00:00.123457; 10:00:00.123456
-            'a '::bpchar = 'a'; t; f
-            round(1.0 / 2, 2) || '%'; 0.50%; 0.5%
-            'EUR ' || 3::float8, 'abc'::varchar(2); EUR 3|ab; EUR 3.0|abc
-            coalesce(1.0 / 4 * 100, 0) || '%'; 25.00000000000000000000%; 25.0%
-            coalesce(p * 0.9, p) FROM (SELECT 19.99::numeric(38, 2) AS p) t; 17.991; 17.99
+            1e-1 + 2e-1; 0.3
+            floor(x / 0.1) FROM unnest(ARRAY[0.3]) x; 3
+            5 / 4 = '1.4'::text; f
+            x = '1.4'::text FROM generate_series(1, 1) x; f
+            nullif(1, s) FROM (SELECT '1.' || 4 AS s) t; 1
+            0.1::real = 0.1; f
+            '2026-01-01 10:00:00.126'::timestamp(2); 2026-01-01 10:00:00.13
+            '10:00:00.1234567'::time; 10:00:00.123457
+            'a '::bpchar = 'a'; t
+            round(1.0 / 2, 2) || '%'; 0.50%
+            'EUR ' || 3::float8, 'abc'::varchar(2); EUR 3|ab
+            coalesce(1.0 / 4 * 100, 0) || '%'; 25.00000000000000000000%
+            coalesce(p * 0.9, p) FROM (SELECT 19.99::numeric(38, 2) AS p) t; 17.991
             """)
-    void onlyTheLegacyDialectKeepsAFormerResult(String select, String result, String legacy) {
+    void numbersTimesAndTextsHavePostgresResults(String select, String result) {
         assertThat(node.rows("SELECT " + select)).containsExactly(result);
         assertThat(node.notices).isEmpty();
-        node.hasLegacyDialect = true;
-        assertThat(node.rows("SELECT " + select)).containsExactly(legacy);
     }
 
     @ParameterizedTest

@@ -75,7 +75,7 @@ public final class TokenDialect {
 
     private final Tokens in;
     private final SqlRequest request;
-    private final boolean isLegacy;
+
     private final ToLongFunction<String> relationOid;
     private final StringBuilder out = new StringBuilder();
 
@@ -87,19 +87,18 @@ public final class TokenDialect {
 
     private boolean expectsType;
 
-    private TokenDialect(SqlRequest request, ToLongFunction<String> relationOid, boolean isLegacy) {
-        this.isLegacy = isLegacy;
+    private TokenDialect(SqlRequest request, ToLongFunction<String> relationOid) {
         this.in = new Tokens(request.getStatement());
         this.request = request;
         this.relationOid = relationOid;
     }
 
     /** With {@code describe_only} the parameters stay. @param relationOid for {@code 'name'::regclass} */
-    public static String translate(SqlRequest request, ToLongFunction<String> relationOid, boolean isLegacy) {
-        TokenDialect dialect = new TokenDialect(request, relationOid, isLegacy);
+    public static String translate(SqlRequest request, ToLongFunction<String> relationOid) {
+        TokenDialect dialect = new TokenDialect(request, relationOid);
         while (!dialect.in.atEnd()) {
             dialect.next();
-            if (!isLegacy) dialect.markLateral();
+            dialect.markLateral();
         }
         String sql = dialect.out.toString();
         if (sql.indexOf('\0') >= 0)
@@ -135,9 +134,9 @@ public final class TokenDialect {
             return;
         }
         if (in.peek(2).is("_pg_expandarray") && in.accept("information_schema", ".")) return;
-        Optional<String> standIn = isLegacy ? Optional.empty() : TypeDialect.read(in, expectsType);
+        Optional<String> standIn = TypeDialect.read(in, expectsType);
         standIn.ifPresent(out::append);
-        boolean isType = expectsType || (!isLegacy && isTypedLiteral());
+        boolean isType = expectsType || isTypedLiteral();
         expectsType = false;
         if (standIn.isPresent() || (isType && type()) || extract()) return;
         if (qualifiedOperator() || defaultCollation() || objectCast() || anyOfLiteral() || jsonPath() || similarTo())
@@ -149,16 +148,11 @@ public final class TokenDialect {
             case STRING -> out.append(untyped(token.text()));
             case PARAMETER -> out.append(' ').append(parameter(token)).append(' ');
             case NUMBER ->
-                out.append(
-                        isLegacy
-                                ? token.text()
-                                : TypeDialect.number(
-                                        token.text(),
-                                        in.peek(0).is("::")
-                                                || (in.peek(0).is("as") && Boolean.TRUE.equals(inCast.peek())),
-                                        in.peek(0).is("*")
-                                                || in.peek(in.peek(-2).is("-") ? -3 : -2)
-                                                        .is("*")));
+                out.append(TypeDialect.number(
+                        token.text(),
+                        in.peek(0).is("::") || (in.peek(0).is("as") && Boolean.TRUE.equals(inCast.peek())),
+                        in.peek(0).is("*")
+                                || in.peek(in.peek(-2).is("-") ? -3 : -2).is("*")));
             case UNCLOSED -> throw in.syntaxError(token);
             default -> out.append(token.is("->") ? " " + JSON_ARROW + " " : token.text());
         }
@@ -173,10 +167,7 @@ public final class TokenDialect {
     }
 
     private boolean extract() {
-        if (isLegacy
-                || !in.peek(0).is("extract")
-                || !in.peek(1).is("(")
-                || !in.peek(3).is("from")) return false;
+        if (!in.peek(0).is("extract") || !in.peek(1).is("(") || !in.peek(3).is("from")) return false;
         out.append(TypeDialect.EXTRACT + "(")
                 .append(Lexer.quoteString(in.peek(2).text()))
                 .append(',');
@@ -186,7 +177,7 @@ public final class TokenDialect {
     }
 
     private String word(Token word) {
-        if (!isLegacy && word.is("regexp_matches") && in.peek(0).is("(")) return RegexDialect.MATCHES;
+        if (word.is("regexp_matches") && in.peek(0).is("(")) return RegexDialect.MATCHES;
         return isOnlyReservedInDuckDb(word) ? Lexer.quoteName(word.name()) : word.name();
     }
 
@@ -217,8 +208,7 @@ public final class TokenDialect {
     }
 
     private String wholeText(String regex) {
-        Optional<Regex> parsed = isLegacy ? Optional.empty() : Regex.ifValid(regex, "");
-        return parsed.map(Regex::re2).orElse("(?s)" + regex);
+        return Regex.ifValid(regex, "").map(Regex::re2).orElse("(?s)" + regex);
     }
 
     private boolean type() {
@@ -266,8 +256,7 @@ public final class TokenDialect {
         int type = cast + (in.peek(cast + 1).is("pg_catalog") ? 3 : 1);
         if (!in.peek(cast).is("::") || !OBJECT_TYPES.contains(in.peek(type).name())) return false;
         if (literal.isPresent() && !in.peek(type).isAny("regclass", "regproc")) return false;
-        if (!isLegacy
-                && !in.peek(type).is("regproc")
+        if (!in.peek(type).is("regproc")
                 && (literal.isEmpty() || in.peek(type + 1).is("["))) return false;
         // The catalogue has functions by their bare names. JDBC finds the array types by one.
         literal.ifPresent(name -> out.append(
@@ -278,7 +267,7 @@ public final class TokenDialect {
 
     private String oid(String relation) {
         String number = relation.matches("\\d+") ? relation : Long.toString(relationOid.applyAsLong(relation));
-        return isLegacy ? number : number + "::" + TypeDialect.standIn("regclass", 0);
+        return number + "::" + TypeDialect.standIn("regclass", 0);
     }
 
     /** {@code = ANY ('{1,2}')} becomes IN, whose literals take the type of the left side. */
@@ -308,7 +297,7 @@ public final class TokenDialect {
                 && in.peek(end + 2).is("[")
                 && in.peek(end + 3).is("]")) end += 4;
         if (isEnclosed && !in.peek(end++).is(")")) return false;
-        if (!isLegacy && steps.isEmpty() && in.peek(0).is("#>>")) out.append(" ->> " + PATH_STEP + "()");
+        if (steps.isEmpty() && in.peek(0).is("#>>")) out.append(" ->> " + PATH_STEP + "()");
         for (int i = 0; i < steps.size(); i++) {
             String step = String.valueOf(steps.get(i));
             out.append(i == steps.size() - 1 && in.peek(0).is("#>>") ? " ->> " : " " + JSON_ARROW + " ")
@@ -368,7 +357,7 @@ public final class TokenDialect {
     }
 
     private String parameterType(String type) {
-        if (isLegacy || !CHARACTER_TYPES.contains(type)) return duckType(type);
+        if (!CHARACTER_TYPES.contains(type)) return duckType(type);
         return TypeDialect.standIn(type.equals("bpchar") ? "char" : "varchar", 0) + (SqlType.isArray(type) ? "[]" : "");
     }
 

@@ -93,13 +93,11 @@ public final class TreeDialect {
     private final DuckSession duck;
     private final String user;
     private final String version;
-    private final boolean isLegacy;
+
     /** The arguments of round and trunc, whose further digits nobody misses. */
     private final Set<JsonNode> rounded = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
-    public TreeDialect(DuckSession duck, String user, String version, boolean isLegacy) {
-
-        this.isLegacy = isLegacy;
+    public TreeDialect(DuckSession duck, String user, String version) {
         this.duck = duck;
         this.user = user;
         this.version = version;
@@ -118,15 +116,13 @@ public final class TreeDialect {
         Trees.all(query, node -> Trees.functionName(node).equals("regexp_full_match"))
                 .forEach(this::translateSimilar);
         JsonbDialect jsonb = new JsonbDialect(duck);
-        if (!isLegacy) {
-            nameTableColumns(query);
-            for (JsonNode select : Trees.all(query, node -> node.has("select_list")))
-                unnestSeries(select.path("select_list"));
-            new TypeDialect(duck).translate(query);
-            new RowDialect(duck).translate(query);
-            new RegexDialect(duck).translate(query);
-            jsonb.translate(query);
-        }
+        nameTableColumns(query);
+        for (JsonNode select : Trees.all(query, node -> node.has("select_list")))
+            unnestSeries(select.path("select_list"));
+        new TypeDialect(duck).translate(query);
+        new RowDialect(duck).translate(query);
+        new RegexDialect(duck).translate(query);
+        jsonb.translate(query);
         jsonb.castToJson(query);
         Trees.all(query, node -> Trees.is(node, "FUNCTION") && node.hasNonNull("filter"))
                 .forEach(this::filterArgument);
@@ -306,7 +302,7 @@ public final class TreeDialect {
             anyOfArray(expression.at("/subquery/node/select_list/0"));
         if (Trees.type(expression).equals("ARRAY_EXTRACT") && !isText(expression.at("/children/1")))
             wrap((ObjectNode) expression.at("/children/1"), "pg_subscript");
-        if (!isLegacy && Trees.type(expression).equals("ARRAY_SLICE")) limitSlice(expression);
+        if (Trees.type(expression).equals("ARRAY_SLICE")) limitSlice(expression);
         String function = Trees.functionName(expression);
         String replacement =
                 REPLACEMENT + function + "_" + expression.path("children").size();
@@ -337,8 +333,7 @@ public final class TreeDialect {
             case "date_trunc" -> zoneDate(expression.at("/children/1"));
             case "timezone" -> {
                 zoneDate(expression.at("/children/1"));
-                if (!isLegacy
-                        && expression.path("children").size() == 2
+                if (expression.path("children").size() == 2
                         && !expression.at("/children/0/cast_type/id").asText().equals("INTERVAL"))
                     wrap((ObjectNode) expression.at("/children/0"), "pg_zone");
             }
@@ -369,8 +364,7 @@ public final class TreeDialect {
 
     /** Converts a date to {@code timestamptz}, which PostgreSQL prefers for an argument. DuckDB prefers {@code timestamp}. */
     private void zoneDate(JsonNode value) {
-        if (!isLegacy
-                && value.isObject()
+        if (value.isObject()
                 && !Trees.is(value, "CONSTANT")
                 && !Trees.columnName(value).equals("_timestamp")
                 && !Trees.is(value, "PARAMETER")) wrap((ObjectNode) value, "pg_zoned_date");
@@ -396,7 +390,7 @@ public final class TreeDialect {
         String text = Trees.literal(step).orElse("");
         boolean isArrow = arrow.path("is_operator").asBoolean();
         boolean isRecordText = Trees.columnName(arrow.at("/children/0")).matches("_key|_value");
-        if (isArrow && !isLegacy && !isRecordText && text.matches("(?s)\\$[.\\[].*")) {
+        if (isArrow && !isRecordText && text.matches("(?s)\\$[.\\[].*")) {
             boolean isAfterText = arrow.at("/children/0/cast_type/id").asText().equals("VARCHAR");
             if (text.matches("\\$(" + PATH_STEP + "|\\.\"[^\"]+\"|\\[#?-\\d+])++")) keyOrPath(arrow);
             else call(arrow, "pg_json_member");
@@ -500,8 +494,7 @@ public final class TreeDialect {
     }
 
     private void asText(ObjectNode value) {
-        if (!isLegacy
-                && !isText(value)
+        if (!isText(value)
                 && !Trees.is(value, "CONSTANT")
                 && !GIVES_TEXT.matcher(Trees.functionName(value)).matches()
                 && !Trees.functionName(value).equals("list_value")
@@ -511,7 +504,7 @@ public final class TreeDialect {
     /** Unlike a cast, {@code concat} writes a boolean as t or f. */
     private void asOutput(ObjectNode value) {
         asText(value);
-        if (isLegacy) return;
+
         if (Trees.functionName(value).equals(TEXT)) call(value, OUTPUT);
         else if (value.at("/value/value").isBoolean()) wrap(value, OUTPUT);
     }
@@ -526,7 +519,7 @@ public final class TreeDialect {
 
     private void translateCast(ObjectNode cast) {
         ObjectNode value = (ObjectNode) cast.path("child");
-        if (!isLegacy && cast.at("/cast_type/id").asText().equals("VARCHAR")) {
+        if (cast.at("/cast_type/id").asText().equals("VARCHAR")) {
             if (Trees.functionName(value).equals("list_value")) wrap(value, TEXT);
             else asText(value);
         }
@@ -537,15 +530,14 @@ public final class TreeDialect {
                                 .asText(cast.at("/cast_type/id").asText()))
                 && !Trees.any(value, part -> Trees.is(part, "PARAMETER") || Trees.is(part, "STAR")))
             wrap(value, "pg_whole");
-        if (!isLegacy) checkTimeText(cast, value);
-        if (!isLegacy
-                && Trees.typeName(cast.path("cast_type")).equalsIgnoreCase("time")
+        checkTimeText(cast, value);
+        if (Trees.typeName(cast.path("cast_type")).equalsIgnoreCase("time")
                 && !Trees.is(value, "CONSTANT")
                 && !Trees.is(value, "PARAMETER")) wrap(value, "pg_local_time");
         if (cast.at("/cast_type/type_info/scale").asInt() != ResultType.BARE_NUMERIC_SCALE
                 || Trees.is(value, "PARAMETER")) return;
         String literal = Trees.literal(value).orElse("");
-        if (!isLegacy && literal.matches("-?\\d{1,38}(\\.\\d{1,38})?[eE]-\\d{1,3}"))
+        if (literal.matches("-?\\d{1,38}(\\.\\d{1,38})?[eE]-\\d{1,3}"))
             literal = new BigDecimal(literal).toPlainString();
         int literalScale = value.at("/value/type/type_info/scale").asInt();
         if (literalScale > ResultType.BARE_NUMERIC_SCALE)
@@ -591,8 +583,7 @@ public final class TreeDialect {
 
     /** In PostgreSQL a series between two dates has a time zone. */
     private void typeSeries(JsonNode arguments) {
-        if (isLegacy
-                || arguments.size() != 3
+        if (arguments.size() != 3
                 || arguments.at("/2/value/value").isNumber()
                 || (isText(arguments.get(0)) && isText(arguments.get(1)))) return;
         // Beside a column or a subquery, DuckDB would take a quoted step for a text.
@@ -643,9 +634,7 @@ public final class TreeDialect {
     public void fixClock(ObjectNode query, long nowMillis) {
         String now = "make_timestamptz(" + 1000 * nowMillis + ")";
         for (ObjectNode clock : Trees.all(query, node -> !clockType(node).isEmpty())) {
-            int digits = isLegacy
-                    ? TimeText.PRECISION
-                    : clock.at("/children/0/value/value").asInt(TimeText.PRECISION);
+            int digits = clock.at("/children/0/value/value").asInt(TimeText.PRECISION);
             String value = "CAST(" + now + " AS " + clockType(clock) + ")";
             Trees.replace(clock, duck.parseExpression(TimeText.withPrecision(value, clockType(clock), digits)));
         }

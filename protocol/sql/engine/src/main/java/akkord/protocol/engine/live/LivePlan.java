@@ -77,10 +77,9 @@ final class LivePlan {
         boolean isTable = totalling.isPresent() || (target.isPresent() && streams.isEmpty() && !tables.isEmpty());
         if (totalling.isPresent()) LiveRules.checkTotals(totalling.get(), streams, selects);
         else if (!isTable) LiveRules.check(query, streams, selects);
-        boolean keepsOldResults = target.filter(LiveTarget::getKeepsOldResults).isPresent();
         Map<JsonNode, TopicTable> fields = new java.util.IdentityHashMap<>();
         for (TableReference table : tables)
-            fields.put(table.node(), planner.topic(table.name()).liveTable(keepsOldResults));
+            fields.put(table.node(), planner.topic(table.name()).liveTable());
         planner.resolveColumns(query, fields);
         Predicate<String> used = usedColumns(query);
         String keyColumn = target.map(LiveTarget::getKeyColumn).orElse("");
@@ -88,7 +87,6 @@ final class LivePlan {
         hasOwnOrder = Trees.any(
                 query.path("modifiers"), modifier -> Trees.type(modifier).equals("ORDER_MODIFIER"));
         readsTombstones = (target.isEmpty() && streams.stream().noneMatch(TableReference::isWindow))
-                || keepsOldResults
                 || Trees.any(
                         query,
                         node -> Trees.type(node).equals("OPERATOR_IS_NULL")
@@ -122,7 +120,7 @@ final class LivePlan {
             return new Totals(duck, Partials.ofGroups(selects, select, Totals.DUE), rows, areGroupsApart);
         });
         if (totals.isPresent()) sources.forEach(source -> source.batch().measureNumbers(used));
-        hasOrigin = target.isPresent() && !keepsOldResults && !isTable && selects.addOrigin(query, streams);
+        hasOrigin = target.isPresent() && !isTable && selects.addOrigin(query, streams);
         result = new ResultTable(selects, planner, fatal, query, grouping);
     }
 

@@ -25,8 +25,6 @@ final class WindowProgress {
 
     /** After so many new spans of late rows, a checkpoint gets one span for each key instead, if those are fewer. */
     private static final int NEW_SPANS_MAX = 200;
-    /** The same for a query that a node of 0.3.0 may continue, which reads only spans of offsets. */
-    private static final int NEW_SPANS_OF_OLD_QUERY_MAX = 20_000;
 
     private final DuckSession duck;
     private final LiveWindows windows;
@@ -36,7 +34,6 @@ final class WindowProgress {
     private final List<LateSpan> lateSpans;
     private final Set<Integer> withoutTime = new HashSet<>();
     private long lastWatermark = Watermark.NONE;
-    private final int newSpansMax;
     private int spansAfterMerge;
     private long closed;
     private long late;
@@ -44,7 +41,6 @@ final class WindowProgress {
 
     WindowProgress(DuckSession duck, LiveWindows windows, String batch, RunStatement statement, LiveCheckpoint from) {
         LiveOptions options = statement.getLive();
-        newSpansMax = statement.getTarget().getKeepsOldResults() ? NEW_SPANS_OF_OLD_QUERY_MAX : NEW_SPANS_MAX;
         this.duck = duck;
         this.windows = windows;
         this.batch = batch;
@@ -216,7 +212,7 @@ final class WindowProgress {
     private void mergeSpans(LateRows rows) {
         rows.mergeIfLarge(closed);
         spansAfterMerge = Math.min(spansAfterMerge, lateSpans.size());
-        if (lateSpans.size() - spansAfterMerge <= Math.max(newSpansMax, spansAfterMerge / 8)) return;
+        if (lateSpans.size() - spansAfterMerge <= Math.max(NEW_SPANS_MAX, spansAfterMerge / 8)) return;
         List<LateSpan> byKey = rows.spansByKey(closed);
         if (byKey.size() < lateSpans.size()) {
             lateSpans.clear();

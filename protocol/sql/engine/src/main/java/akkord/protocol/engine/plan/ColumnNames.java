@@ -196,14 +196,13 @@ final class ColumnNames {
 
     /**
      * @param keepsFractions false divides a column of whole numbers as integers
-     * @param isLegacy true keeps the dialect of 0.3.0, which leaves other arithmetic to the column's type
      * @param hasWideJsonEach whether {@code json_each} has DuckDB's columns besides PostgreSQL's two
      * @param exactNames these find only a field of the same case
      * @param catalogColumns for each table of the catalogue, by the identity of its node
      */
     record Rules(
             boolean keepsFractions,
-            boolean isLegacy,
+
             boolean hasWideJsonEach,
             boolean isLive,
             Set<String> exactNames,
@@ -247,7 +246,7 @@ final class ColumnNames {
         names.padded.finish(query, result, rules.isLive());
         names.arrays.checkSubscripts();
         names.hidden.finish();
-        if (!rules.isLegacy()) QuotedLiterals.checkCounts(query);
+        QuotedLiterals.checkCounts(query);
         return new Findings(
                 names.hasDivision,
                 names.arithmetic.needsTypes() || names.quoted.hasLongTime(),
@@ -277,7 +276,7 @@ final class ColumnNames {
 
     private List<DuckSession.Column> typeResult(List<DuckSession.Column> described, List<Column> result) {
         stars.check();
-        return rules.isLegacy() ? described : types.ofResult(described, result);
+        return types.ofResult(described, result);
     }
 
     private Column valueOf(JsonNode expression, String name) {
@@ -333,7 +332,7 @@ final class ColumnNames {
         for (int i = 0; i < columns.size(); i++) {
             List<JsonNode> cells = new ArrayList<>();
             for (JsonNode row : rows) if (row.has(i)) cells.add(row.get(i));
-            if (!rules.isLegacy()) SetLiterals.castFirst(cells);
+            SetLiterals.castFirst(cells);
             columns.set(i, withTypedLiterals(columns.get(i).with(new Value(jsonb.unify(cells), cells))));
         }
         return columns;
@@ -342,7 +341,6 @@ final class ColumnNames {
     /** Gives the quoted literals in a column of a set operation or of VALUES the type of its other values. */
     private Column withTypedLiterals(Column column) {
         List<JsonNode> values = column.jsonb().sources();
-        if (rules.isLegacy()) return column;
         conversions.unify(values);
         if (TreeDialect.ROUNDED_TIMES.matcher(column.type()).matches()) values.forEach(TreeDialect::roundTime);
         padded.trimLiterals(values);
@@ -364,9 +362,9 @@ final class ColumnNames {
             ctes.put(cte.path("key").asText().toLowerCase(Locale.ROOT), columns);
         }
         if (!query.has("select_list")) return union(query, outer, ctes);
-        if (!rules.isLegacy()) OuterColumns.nameSubqueries(query.path("from_table"), Integer.toString(outer.size()));
+        OuterColumns.nameSubqueries(query.path("from_table"), Integer.toString(outer.size()));
         List<Column> from = from(query.path("from_table"), outer, ctes);
-        if (!rules.isLegacy()) stars.expand((ObjectNode) query);
+        stars.expand((ObjectNode) query);
         List<Column> result = new ArrayList<>();
         outerColumns.addResult(query, result);
         origins.addGroups(query);
@@ -377,7 +375,7 @@ final class ColumnNames {
             stars.replaceCommon(item, scopes)
                     .filter(name -> item.path("alias").asText().isEmpty())
                     .ifPresent(name -> ((ObjectNode) item).put("alias", name));
-            if (!rules.isLegacy()) outerColumns.qualify(item, scopes);
+            outerColumns.qualify(item, scopes);
             Optional<Column> source = find(item, scopes);
             // A row would lose its name when it is rewritten.
             if (source.isEmpty()
@@ -448,7 +446,7 @@ final class ColumnNames {
                                 query.path("aliases")));
         }
         result.replaceAll(this::withTypedLiterals);
-        if (!rules.isLegacy() && !query.path("setop_type").asText().equals("UNION_BY_NAME"))
+        if (!query.path("setop_type").asText().equals("UNION_BY_NAME"))
             setLiterals.add(Trees.branches(query), branches);
         clauses.setOperation((ObjectNode) query, result);
         hidden.add(query, result, branches);
@@ -602,10 +600,10 @@ final class ColumnNames {
             for (Column other : left)
                 if (other.column().equalsIgnoreCase(column.column())) {
                     // PostgreSQL gives both the same name, and DuckDB does not.
-                    if (column.column().isEmpty() && !rules.isLegacy()) throw JoinStars.unnamedColumns();
+                    if (column.column().isEmpty()) throw JoinStars.unnamedColumns();
                     merged.add(column);
                     hidden.addMerged(join, other, column);
-                    needsCondition |= !rules.isLegacy() && stars.needsCondition(other, column);
+                    needsCondition |= stars.needsCondition(other, column);
                 }
         }
         if (needsCondition) stars.addCondition((ObjectNode) join, left, right);
@@ -613,7 +611,7 @@ final class ColumnNames {
 
     private void expression(JsonNode node, List<List<Column>> scopes, Map<String, List<Column>> ctes) {
         stars.replaceCommon(node, scopes);
-        if (!rules.isLegacy()) rows.rewriteField(node, scopes);
+        rows.rewriteField(node, scopes);
         if (Trees.isQuery(node)) {
             List<Column> columns = query(node, scopes, ctes);
             subqueries.put(node, columns);
@@ -644,7 +642,7 @@ final class ColumnNames {
         }
         for (JsonNode child : node) expression(child, scopes, ctes);
         if (!(node instanceof ObjectNode expression) || !node.has("class")) return;
-        if (!rules.isLegacy()) outerColumns.qualify(expression, scopes);
+        outerColumns.qualify(expression, scopes);
         Optional<Column> column = find(node, scopes);
         column.ifPresent(found -> checkCase(node, found, scopes));
         if (column.isPresent() && !column.get().column().equalsIgnoreCase(Trees.columnName(node)))
@@ -665,29 +663,25 @@ final class ColumnNames {
         }
         if (node.path("subquery_type").asText().equals("SCALAR"))
             subqueries.getOrDefault(node.at("/subquery/node"), List.of()).forEach(found -> origins.add(node, found));
-        if (!rules.isLegacy()) {
-            if (column.isEmpty()) followWholeRow(expression, scopes);
-            // The quotient of JSON numbers keeps its fraction.
-            if (jsonNumbers.contains(node) && Trees.functionName(node).startsWith("/"))
-                inferred.set(node, ExpressionTypes.NONE);
-            inferred.follow(node);
-            conversions.rewrite(expression);
-            if (Trees.functionName(node).equals("pg_typeof")
-                    && node.path("children").size() == 1)
-                types.rewrite(expression, valueOf(node.at("/children/0"), ""));
-            rows.rewriteTest(expression);
-            arithmetic.findOperandTypes(node, jsonNumbers);
-            if (Trees.operands(node).stream().allMatch(operand -> jsonb.of(operand) == Kind.OTHER))
-                quoted.rewrite(node);
-            padded.rewrite(node);
-            new Reals(duck, arithmetic, inferred).rewrite(node);
-            numbersAsText.rewrite(node);
-            integerSums.rewrite(expression);
-            arrays.rewrite(node);
-        }
+        if (column.isEmpty()) followWholeRow(expression, scopes);
+        // The quotient of JSON numbers keeps its fraction.
+        if (jsonNumbers.contains(node) && Trees.functionName(node).startsWith("/"))
+            inferred.set(node, ExpressionTypes.NONE);
+        inferred.follow(node);
+        conversions.rewrite(expression);
+        if (Trees.functionName(node).equals("pg_typeof")
+                && node.path("children").size() == 1) types.rewrite(expression, valueOf(node.at("/children/0"), ""));
+        rows.rewriteTest(expression);
+        arithmetic.findOperandTypes(node, jsonNumbers);
+        if (Trees.operands(node).stream().allMatch(operand -> jsonb.of(operand) == Kind.OTHER)) quoted.rewrite(node);
+        padded.rewrite(node);
+        new Reals(duck, arithmetic, inferred).rewrite(node);
+        numbersAsText.rewrite(node);
+        integerSums.rewrite(expression);
+        arrays.rewrite(node);
         followArrays(node);
         followJsonb(expression, column, scopes);
-        if (!rules.isLegacy()) scales.follow(expression, arithmetic::rewrite);
+        scales.follow(expression, arithmetic::rewrite);
         if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node))) {
             hasDivision = true;
             if (rules.keepsFractions()) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
@@ -818,12 +812,11 @@ final class ColumnNames {
     /** Gives a column whose name is taken the suffix that DuckDB gives it. */
     private List<Column> withSuffixes(List<Column> columns) {
         Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        if (!rules.isLegacy())
-            columns.replaceAll(column -> {
-                String free = column.column();
-                for (int n = 1; !free.isEmpty() && !taken.add(free); n++) free = column.column() + "_" + n;
-                return column.named(column.table(), column.name(), free);
-            });
+        columns.replaceAll(column -> {
+            String free = column.column();
+            for (int n = 1; !free.isEmpty() && !taken.add(free); n++) free = column.column() + "_" + n;
+            return column.named(column.table(), column.name(), free);
+        });
         return columns;
     }
 

@@ -79,7 +79,7 @@ record Conversions(DuckSession duck, ExpressionTypes types, JsonArithmetic arith
 
     private void compare(List<JsonNode> values) {
         if (values.stream().map(types::of).anyMatch(ExpressionTypes::isText)) {
-            // PostgreSQL compares neither with a text, but 0.3.0 did.
+            // Unlike PostgreSQL, Akkord compares both with a text.
             values.forEach(this::keepHexadecimal);
             values.forEach(this::showName);
         } else if (values.stream().map(types::of).anyMatch(ExpressionTypes.TYPE_NAME::equals))

@@ -50,8 +50,6 @@ public final class Planner {
     private final ErrorDialect errors;
     private final Views views;
     private final String definedView;
-    /** Whether the statement has the dialect of 0.3.0. */
-    private final boolean isLegacy;
 
     private final boolean isLive;
     /** The names that the statement and its views have in quotes, and those without. */
@@ -87,8 +85,7 @@ public final class Planner {
         views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint());
         definedView = statement.getDefinesView();
         isLive = statement.hasLive();
-        isLegacy = topics.setup().getLegacyDialect();
-        dialect = new TreeDialect(duck, statement.getUser(), setup.getVersion(), isLegacy);
+        dialect = new TreeDialect(duck, statement.getUser(), setup.getVersion());
         errors = new ErrorDialect(request.getStatement());
     }
 
@@ -146,13 +143,13 @@ public final class Planner {
 
     private ObjectNode translate(SqlRequest select) {
         Admission.checkStart(select.getStatement());
-        ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid, isLegacy));
+        ObjectNode query = duck.parse(TokenDialect.translate(select, catalog::oid));
         dialect.selectFromScalars(query);
         Admission.check(query);
-        if (!isLegacy) RareForms.check(select.getStatement());
+        RareForms.check(select.getStatement());
         for (Token token : Lexer.tokens(select.getStatement()))
             if (token.isName()) (token.kind() == Token.Kind.QUOTED_NAME ? quotedNames : bareNames).add(token.name());
-        if (!isLegacy) Sets.union(bareNames, quotedNames).forEach(catalog::prepare);
+        Sets.union(bareNames, quotedNames).forEach(catalog::prepare);
         dialect.translate(query);
         return query;
     }
@@ -163,7 +160,7 @@ public final class Planner {
      */
     public <T> T withRetries(Supplier<T> bind) {
         needsIntegers = false;
-        boolean hasTriedWide = isLegacy;
+        boolean hasTriedWide = false;
         while (true) {
             needsWideJsonEach = hasTriedWide;
             try {
@@ -216,15 +213,14 @@ public final class Planner {
                 query,
                 tables,
                 new ColumnNames.Rules(
-                        !isLegacy && !needsIntegers,
-                        isLegacy,
+                        !needsIntegers,
                         needsWideJsonEach,
                         isLive,
-                        isLegacy ? Set.of() : Sets.difference(quotedNames, bareNames),
+                        Sets.difference(quotedNames, bareNames),
                         catalogColumns,
                         operandTypes));
         NestedMacros.limit(query);
-        mayMisreadLiterals = !isLegacy && Trees.any(query, QuotedLiterals::needsCheck);
+        mayMisreadLiterals = Trees.any(query, QuotedLiterals::needsCheck);
         resolved = Optional.of(found);
         mayRoundText = found.mayRoundText();
         hasDivision = found.hasDivision();
@@ -347,7 +343,7 @@ public final class Planner {
         for (TableReference named : tables) {
             if (named.isCatalog()) {
                 String select = catalog.select(named.schema(), named.name(), filter);
-                if (!isLegacy) catalogColumns.put(named.node(), duck.describe(select));
+                catalogColumns.put(named.node(), duck.describe(select));
                 selects.add(() -> select);
                 continue;
             }

@@ -51,7 +51,7 @@ final class QuotedLiterals {
             unquote(
                     operands,
                     operands.stream().filter(QuotedLiterals::hasFraction).toList());
-        // PostgreSQL does not compare a text column with a number, but 0.3.0 did.
+        // Unlike PostgreSQL, Akkord compares a text column with a number.
         if (operation.startsWith("COMPARE_")
                 && operands.stream()
                         .anyMatch(operand -> !Trees.is(operand, "CONSTANT")

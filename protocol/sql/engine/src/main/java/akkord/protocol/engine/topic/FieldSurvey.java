@@ -99,20 +99,15 @@ public final class FieldSurvey {
         fixed.remove(field);
     }
 
-    /** Fixes each field's kind, for a live query. @param byMajority whether that is the kind that most of the early values have */
-    void settleKinds(boolean byMajority) {
-        fields.values().forEach(field -> field.setKind(kind(field, byMajority ? 0.5 : OVERRULING_SHARE))
-                .clearEarlyKinds());
+    /** Fixes each field's kind, for a live query. */
+    void settleKinds() {
+        fields.values().forEach(field -> field.setKind(kind(field)).clearEarlyKinds());
     }
 
     /** Returns the kind of the field's column. */
     static Kind kind(FieldSummaryOrBuilder field) {
-        return kind(field, OVERRULING_SHARE);
-    }
-
-    private static Kind kind(FieldSummaryOrBuilder field, double overrulingShare) {
         for (Kind kind : Kind.values())
-            if (Collections.frequency(field.getEarlyKindsList(), kind) > overrulingShare * field.getEarlyKindsCount())
+            if (Collections.frequency(field.getEarlyKindsList(), kind) > OVERRULING_SHARE * field.getEarlyKindsCount())
                 return kind;
         return field.getKind();
     }

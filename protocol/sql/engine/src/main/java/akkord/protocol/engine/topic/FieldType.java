@@ -22,8 +22,6 @@ import org.duckdb.DuckDBColumnType;
 public record FieldType(Kind kind, String sql, int scale) {
 
     static final int DECIMAL_DIGITS_MAX = 38;
-    /** The scale of a time whose digits beyond microseconds are cut, as in the legacy dialect. */
-    static final int CUT = Integer.MAX_VALUE;
 
     static final FieldType BOOLEAN = new FieldType(Kind.BOOLEAN, "BOOLEAN", 0);
     static final FieldType BIGINT = new FieldType(Kind.INTEGER, "BIGINT", 0);
@@ -115,7 +113,7 @@ public record FieldType(Kind kind, String sql, int scale) {
     }
 
     /** Returns this type unless it is a time. */
-    FieldType withPrecision(int digits) {
+    private FieldType withPrecision(int digits) {
         return isTime() ? new FieldType(kind, sql, digits) : this;
     }
 
@@ -125,7 +123,7 @@ public record FieldType(Kind kind, String sql, int scale) {
 
     /** Returns the text that DuckDB gets for a well-formed value. */
     String rounded(String text) {
-        return isTime() && scale != CUT ? TimeText.roundedField(text) : text;
+        return isTime() ? TimeText.roundedField(text) : text;
     }
 
     /** For {@link Kind#FORMATTED}. JSON Schema's formats and Avro's UUIDs are only annotations, so a value may be any string. */

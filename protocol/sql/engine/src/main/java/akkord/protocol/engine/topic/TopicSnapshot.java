@@ -161,7 +161,7 @@ public final class TopicSnapshot {
 
     /** Only the {@link RecordColumn}s, for which no record is read. */
     public TopicTable withoutFields() {
-        return TopicTable.of(name(), List.of(), true, false);
+        return TopicTable.of(name(), List.of(), true);
     }
 
     private boolean usesSchema() {
@@ -203,12 +203,12 @@ public final class TopicSnapshot {
         return table();
     }
 
-    /** Returns the columns with which a live query begins. @param byMajority whether a field has the kind of most of its values, as in 0.3.0 */
-    public TopicTable liveTable(boolean byMajority) {
+    /** Returns the columns with which a live query begins. */
+    public TopicTable liveTable() {
         // A later plan of the same query keeps the kinds.
         if (!isQueried) {
             table(ReadRange.ALL.withRecordsMax(0));
-            survey.settleKinds(byMajority);
+            survey.settleKinds();
         }
         return table();
     }
@@ -268,7 +268,7 @@ public final class TopicSnapshot {
                     .limit(setup.getColumnsMax())
                     .forEach(field -> fields.put(field.name(), FieldSurvey.summary(field)));
         survey.summaries().forEach(field -> fields.putIfAbsent(field.getName(), field));
-        return TopicTable.of(name(), List.copyOf(fields.values()), survey.hasEncodedKeys(), setup.getLegacyDialect());
+        return TopicTable.of(name(), List.copyOf(fields.values()), survey.hasEncodedKeys());
     }
 
     /** For records beyond this snapshot. */

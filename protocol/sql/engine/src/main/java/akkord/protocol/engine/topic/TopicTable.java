@@ -35,14 +35,14 @@ public record TopicTable(String topic, List<Field> fields, boolean decodesKeys, 
         }
     }
 
-    static TopicTable of(String topic, List<FieldSummary> summaries, boolean decodesKeys, boolean cutsTimes) {
+    static TopicTable of(String topic, List<FieldSummary> summaries, boolean decodesKeys) {
         Set<String> taken = reserved();
         List<Field> fields = new ArrayList<>();
         for (FieldSummary summary : summaries)
             fields.add(new Field(
                     summary.getName(),
                     column(summary.getName(), taken),
-                    cutsTimes ? FieldType.of(summary).withPrecision(FieldType.CUT) : FieldType.of(summary),
+                    FieldType.of(summary),
                     !summary.getHasSchema(),
                     Optional.empty()));
         return new TopicTable(topic, fields, decodesKeys, false);

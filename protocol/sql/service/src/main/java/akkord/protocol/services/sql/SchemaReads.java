@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.grpc.engine.SchemaRequest;
 import akkord.protocol.grpc.engine.SchemaText;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.schema.ResolvedSchema;
 import akkord.protocol.schema.VersionFilter;
 import akkord.protocol.schemas.SchemaLimits;
@@ -29,7 +28,6 @@ public record SchemaReads(SqlContext context, Rights rights) {
     }
 
     private CompletionStage<Optional<ResolvedSchema>> lookUp(SchemaRequest request) {
-        if (!context.metadata().image().allows(Feature.SCHEMA_REGISTRY)) return completedFuture(Optional.empty());
         if (request.hasGuid()) return context.schemas().lookup().byGuid(UUID.fromString(request.getGuid()));
         if (request.getId() > 0) return context.schemas().lookup().byId(request.getId());
         if (request.hasSubject() && mayRead(request.getSubject()))

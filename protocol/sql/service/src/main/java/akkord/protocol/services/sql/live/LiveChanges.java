@@ -14,7 +14,6 @@ import akkord.protocol.grpc.engine.TargetTopic;
 import akkord.protocol.grpc.v1.SqlColumn;
 import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlRequest;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Operation;
@@ -25,6 +24,7 @@ import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.StoredGroups;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.sql.process.SqlErrors;
+import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.NearestName;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -58,24 +58,17 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
     }
 
     void create(LiveStatement.Create statement, SqlRequest request) throws InterruptedException {
-        require(Feature.LIVE_QUERIES);
         Caller owner = caller.caller();
-        LiveDefinition.Builder definition = LiveDefinition.newBuilder()
+        LiveDefinition.Builder definition = OldDialect.clear(LiveDefinition.newBuilder())
                 .setTimeZone(request.getTimeZone())
                 .setOptions(LiveStatement.usual(context.settings().live().lateness(), true))
                 .setOutputTopic(statement.topic())
-                .setHasLevelFiveResults(context.metadata().image().allows(Feature.SQL_TABLES))
-                .setHasLegacyDialect(context.settings().legacyDialect())
                 .setOwner(owner.principal())
                 .setOwnerGroups(StoredGroups.of(owner.groups()))
                 .setOwnerGroupsMs(System.currentTimeMillis())
                 .setOwnerHasPassword(context.hasPassword(owner))
                 .setOwnerAddress(ByteString.copyFrom(owner.address().getAddress()));
         LiveCheckpoint start = check(statement.name(), definition, statement.options(), statement.select());
-        if (!start.getTableKey().isEmpty()
-                || start.getMoreSourcesCount() > 0
-                || definition.getUsesSchema()
-                || !definition.getErrorsTopic().isEmpty()) require(Feature.SQL_TABLES);
         LiveDefinition created = beginning(statement.name(), definition, start);
         store.create();
         change(statement.name(), all -> {
@@ -95,31 +88,30 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
 
     /** Without the option {@code start} the query goes on where it is. When this has returned, the old text writes nothing more. */
     void alter(LiveStatement.Alter statement) throws InterruptedException {
-        require(Feature.SQL_TABLES);
         String name = statement.name();
         LiveDefinition before = find(name, store.definitions());
         // The new text runs with the rights of its author.
-        LiveDefinition.Builder definition = before.toBuilder()
+        LiveDefinition.Builder definition = OldDialect.clear(before.toBuilder())
                 .setOwner(caller.caller().principal())
                 .setOwnerGroups(StoredGroups.of(caller.caller().groups()))
                 .setOwnerGroupsMs(System.currentTimeMillis())
                 .setOwnerHasPassword(context.hasPassword(caller.caller()))
                 .setOwnerAddress(ByteString.copyFrom(caller.caller().address().getAddress()));
         boolean keepsText = statement.select().isBlank();
-        if (!keepsText)
-            definition
-                    .setHasLevelFiveResults(true)
-                    .setHasLegacyDialect(context.settings().legacyDialect());
         LiveCheckpoint start =
                 check(name, definition, statement.options(), keepsText ? before.getSelect() : statement.select());
         boolean goesOn = !statement.options().containsKey("start");
         if (goesOn) {
-            LiveStatus status = store.statuses(true).get(name);
-            LiveCheckpoint at = status != null && status.getId().equals(before.getId())
-                    ? status.getCheckpoint()
-                    : before.getStart();
-            if (!at.getTopicId().equals(start.getTopicId())
-                    || !((keepsText && at.getShape().isEmpty()) || at.getShape().equals(start.getShape())))
+            LiveCheckpoint at = checkpoint(name, before);
+            // A checkpoint of 0.3.0 has no shape. It fits the same text, and any text if neither has windows or totals.
+            boolean isStateless = at.getClosedMicros() == 0
+                    && !start.getHasWindows()
+                    && start.getTableKey().isEmpty()
+                    && start.getMoreSourcesCount() == 0;
+            boolean fits = at.getShape().isEmpty()
+                    ? keepsText || isStateless
+                    : at.getShape().equals(start.getShape());
+            if (!at.getTopicId().equals(start.getTopicId()) || !fits)
                 throw new SqlFailure(
                                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                                 "the query cannot go on from its position, since its topics, windows or totals have changed")
@@ -152,10 +144,11 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
         if (!goesOn) new LiveTopics(context).deleteTotals(before);
     }
 
-    private void require(Feature feature) {
-        feature.refusalAt(context.metadata().image().featureLevel()).ifPresent(refusal -> {
-            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, refusal.message());
-        });
+    private LiveCheckpoint checkpoint(String name, LiveDefinition definition) throws InterruptedException {
+        LiveStatus status = store.statuses(true).get(name);
+        return status != null && status.getId().equals(definition.getId())
+                ? status.getCheckpoint()
+                : definition.getStart();
     }
 
     /** With a new id, so that no earlier checkpoint or totals count. */
@@ -175,9 +168,11 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
 
     /** When it has returned from a pause, the query writes nothing more. */
     void setPaused(String name, boolean isPaused) throws InterruptedException {
-        find(name, store.definitions());
+        LiveDefinition before = find(name, store.definitions());
+        if (!isPaused && OldDialect.isUsedBy(before)) checkInTodaysDialect(name, before);
         change(name, all -> {
             LiveDefinition.Builder changed = find(name, all).toBuilder().setPaused(isPaused);
+            if (!isPaused) OldDialect.clear(changed);
             Caller by = caller.caller();
             // Resuming renews the stored groups of the owner.
             if (!isPaused
@@ -187,6 +182,23 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
             return changed.build();
         });
         if (isPaused) store.writerOf(name);
+    }
+
+    /** Fails unless the query's text is valid in today's dialect, and its stored totals keep their meaning. */
+    private void checkInTodaysDialect(String name, LiveDefinition definition) throws InterruptedException {
+        LiveCheckpoint at = checkpoint(name, definition);
+        LiveCheckpoint today = bind(
+                definition.getSelect(),
+                definition,
+                RunStatement.newBuilder()
+                        .setTarget(new LiveTopics(context).target(name, definition))
+                        .setCheckpoint(at));
+        if (at.getHasTotals() && !at.getShape().equals(today.getShape()))
+            throw new SqlFailure(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the query cannot go on from its position, since today's dialect computes its totals differently")
+                    .withHint("Compute them again: ALTER LIVE QUERY " + Lexer.quoteName(name)
+                            + " WITH (start = 'earliest'), then resume it.");
     }
 
     void drop(LiveStatement.Drop statement) throws InterruptedException {
@@ -262,14 +274,25 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
             throw new SqlFailure(
                     SqlState.INVALID_PARAMETER_VALUE,
                     "the topic for errors must be a topic of its own, without compaction or a required schema");
-        RunStatement.Builder run = RunStatement.newBuilder()
-                .setRequest(SqlRequest.newBuilder()
+        LiveCheckpoint start = bind(
+                select,
+                definition.build(),
+                RunStatement.newBuilder().setTarget(target).setChecksReplay(true));
+        if (Stream.concat(Stream.of(start), start.getMoreSourcesList().stream())
+                .anyMatch(source -> written.contains(source.getTopic())))
+            throw new SqlFailure(
+                    SqlState.INVALID_PARAMETER_VALUE, "a live query cannot write into the topic that it follows");
+        return start;
+    }
+
+    /** Has the engine bind the query without running it, and returns its first checkpoint. */
+    private LiveCheckpoint bind(String select, LiveDefinition definition, RunStatement.Builder run)
+            throws InterruptedException {
+        run.setRequest(SqlRequest.newBuilder()
                         .setStatement(select)
                         .setTimeZone(definition.getTimeZone())
                         .setDescribeOnly(true))
-                .setLive(definition.getOptions())
-                .setTarget(target)
-                .setChecksReplay(true);
+                .setLive(definition.getOptions());
         LiveCheckpoint start = LiveCheckpoint.getDefaultInstance();
         for (FromEngine output : await(context.checking()
                 .apply(caller, run)
@@ -283,10 +306,6 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                 notices.accept(output.getResponse().getNotice());
             if (output.hasCheckpoint()) start = output.getCheckpoint();
         }
-        if (Stream.concat(Stream.of(start), start.getMoreSourcesList().stream())
-                .anyMatch(source -> written.contains(source.getTopic())))
-            throw new SqlFailure(
-                    SqlState.INVALID_PARAMETER_VALUE, "a live query cannot write into the topic that it follows");
         return start;
     }
 

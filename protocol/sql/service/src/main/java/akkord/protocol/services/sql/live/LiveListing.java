@@ -118,7 +118,7 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
                 at.getRows(),
                 late(at),
                 at.getUnreadable(),
-                error.orElse(null),
+                OldDialect.isUsedBy(definition) ? OldDialect.reasonForPause(name) : error.orElse(null),
                 at.getClosedMicros() == 0 ? null : closed,
                 definition.getOptions().getLatenessMs(),
                 definition.getOptions().getIdleMs(),

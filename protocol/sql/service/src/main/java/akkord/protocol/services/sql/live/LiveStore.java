@@ -101,7 +101,9 @@ final class LiveStore {
 
     /** Includes every change whose commit was confirmed before the call. */
     Map<String, LiveDefinition> definitions() throws InterruptedException {
-        return read(DEFINITIONS, LiveDefinition.parser(), true);
+        Map<String, LiveDefinition> definitions = read(DEFINITIONS, LiveDefinition.parser(), true);
+        definitions.replaceAll((name, stored) -> OldDialect.pause(stored));
+        return definitions;
     }
 
     /** @param isExact whether to wait for the open transactions, behind which a confirmed commit may be */

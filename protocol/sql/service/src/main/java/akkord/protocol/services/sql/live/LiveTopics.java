@@ -33,8 +33,6 @@ record LiveTopics(LiveContext context) {
         LiveTarget.Builder target = LiveTarget.newBuilder()
                 .setName(name)
                 .setKeyColumn(definition.getKeyColumn())
-                .setKeepsOldResults(!definition.getHasLevelFiveResults())
-                .setHasLegacyDialect(definition.getHasLegacyDialect())
                 .setStateTopic(definition.getStateTopic());
         TargetTopic.Builder results = describe(definition.getOutputTopic());
         if (definition.getUsesSchema() && results.getValues() == Encoding.PLAIN) results.setValues(Encoding.SCHEMA);
@@ -81,7 +79,6 @@ record LiveTopics(LiveContext context) {
             String bytes = Long.toString(Math.min(BATCH_BYTES_MAX, (long) GROWTH * settings.maxMessageBytes()));
             errors.putConfig("max.message.bytes", bytes);
             results.putConfig("max.message.bytes", bytes);
-            if (!definition.getHasLevelFiveResults()) return;
             if (!start.getHasWindows())
                 results.setPartitions(source.partitions().size());
             if (!settings.cleanupPolicy().deletes()) results.putConfig("retention.ms", "-1");

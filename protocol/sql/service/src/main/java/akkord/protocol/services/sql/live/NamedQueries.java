@@ -113,7 +113,7 @@ public final class NamedQueries {
     /** Adds a query of another cluster with its checkpoint.  */
     public CompletionStage<?> restore(RestoreLiveQueryRequest query) {
         return blocking(() -> {
-            LiveDefinition definition = LiveDefinition.parseFrom(query.getDefinition());
+            LiveDefinition definition = OldDialect.pause(LiveDefinition.parseFrom(query.getDefinition()));
             LiveStatus status = query.getStatus().isEmpty() ? null : LiveStatus.parseFrom(query.getStatus());
             store.create();
             LiveStore.Writer writer = store.writerOfDefinitions();

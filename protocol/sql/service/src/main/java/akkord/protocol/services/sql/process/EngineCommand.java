@@ -75,7 +75,6 @@ public record EngineCommand(SqlSettings settings, int niceness, String version) 
                 .setRowBytesMax(settings.rowBytesMax())
                 .setDiscoveryRecordsMax(settings.discoveryRecordsMax())
                 .setVersion(version)
-                .setLegacyDialect(settings.legacyDialect())
                 .build();
     }
 

@@ -6,7 +6,7 @@ import java.time.Duration;
 /** The block {@code akkord.sql}; reference.conf explains each setting. */
 public record SqlSettings(
         boolean enabled,
-        boolean legacyDialect,
+
         int runningMax,
         int waitingMax,
         Duration waitMax,
@@ -32,7 +32,6 @@ public record SqlSettings(
         int threads = sql.getInt("threads");
         return new SqlSettings(
                 sql.getBoolean("enabled"),
-                sql.getBoolean("legacy-dialect"),
                 sql.getInt("running-max"),
                 sql.getInt("waiting-max"),
                 sql.getDuration("wait-max"),
