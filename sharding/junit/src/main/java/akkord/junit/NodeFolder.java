@@ -38,7 +38,6 @@ final class NodeFolder {
             "-XX:GCLockerRetryAllocationCount=100",
             "-XX:+ExitOnOutOfMemoryError",
             "-Djdk.nio.maxCachedBufferSize=8388608",
-            "-Djavax.net.ssl.trustStore=NONE",
             "-Djava.awt.headless=true",
             "-Dfile.encoding=UTF-8",
             "-Dstdout.encoding=UTF-8",

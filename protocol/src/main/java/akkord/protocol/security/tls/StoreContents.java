@@ -15,6 +15,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The contents of the key store and the trust store, as PEM text or with one character per byte; empty for a store that
@@ -88,8 +89,9 @@ record StoreContents(String keys, String trust) {
         return store;
     }
 
-    private KeyStore trustStore(String password) throws GeneralSecurityException, IOException {
-        if (trust.isEmpty()) return authoritiesOfTheJdk();
+    /** Returns null if no trust store is set. */
+    private @Nullable KeyStore trustStore(String password) throws GeneralSecurityException, IOException {
+        if (trust.isEmpty()) return null;
         KeyStore store = Pem.isPem(trust) ? emptyStore() : binary(trust, password);
         if (Pem.isPem(trust))
             for (Certificate authority : Pem.certificates(trust))
@@ -97,16 +99,6 @@ record StoreContents(String keys, String trust) {
         if (store.size() == 0)
             throw new CertificateException("no trusted certificate is seen in it; is ssl.truststore.password set?");
         return store;
-    }
-
-    /** Read here, since a node's JVM is started without them. */
-    static KeyStore authoritiesOfTheJdk() throws GeneralSecurityException, IOException {
-        String named = System.getProperty("javax.net.ssl.trustStore", "NONE");
-        Path file = named.equals("NONE")
-                ? Path.of(System.getProperty("java.home"), "lib", "security", "cacerts")
-                : Path.of(named);
-        if (!Files.exists(file)) return emptyStore();
-        return binary(Files.readString(file, ISO_8859_1), System.getProperty("javax.net.ssl.trustStorePassword", ""));
     }
 
     /** The JDK's PKCS12 reads JKS, too. */

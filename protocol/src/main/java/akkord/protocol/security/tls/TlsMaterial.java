@@ -12,6 +12,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keys and trusted authorities as they were at one moment.
@@ -22,7 +23,9 @@ import javax.net.ssl.X509TrustManager;
 public record TlsMaterial(
         KeyManagerFactory keys, TrustManagerFactory trust, SSLContext context, List<X509Certificate> certificates) {
 
-    static TlsMaterial of(KeyStore keyStore, char[] keyPassword, KeyStore trustStore) throws GeneralSecurityException {
+    /** @param trustStore null for the JVM's default trust store */
+    static TlsMaterial of(KeyStore keyStore, char[] keyPassword, @Nullable KeyStore trustStore)
+            throws GeneralSecurityException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (String alias : Collections.list(keyStore.aliases()))
             if (keyStore.getKey(alias, keyPassword) instanceof PrivateKey key
@@ -43,7 +46,7 @@ public record TlsMaterial(
         return List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers());
     }
 
-    private static TrustManagerFactory trusting(KeyStore store) throws GeneralSecurityException {
+    private static TrustManagerFactory trusting(@Nullable KeyStore store) throws GeneralSecurityException {
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);
         return trust;

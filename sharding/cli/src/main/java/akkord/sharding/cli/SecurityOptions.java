@@ -19,7 +19,6 @@ import picocli.CommandLine.Option;
  */
 @Command
 final class SecurityOptions {
-    private static final String TRUST_STORE = "javax.net.ssl.trustStore";
 
     @Option(
             names = "--tls",
@@ -86,8 +85,6 @@ final class SecurityOptions {
         if (key != null && certificate == null) throw new CommandFailedException("--tls-key needs --tls-cert.");
         if (!tls && !Boolean.parseBoolean(System.getenv("AKKORD_TLS")) && authorities == null && certificate == null)
             return ClientSecurity.NONE;
-        // the launcher hides Java's authorities, since reading them would slow every start
-        if (authorities == null && "NONE".equals(System.getProperty(TRUST_STORE))) System.clearProperty(TRUST_STORE);
         String password = System.getenv().getOrDefault("AKKORD_TLS_PASSWORD", "");
         ClientSecurity security = ClientSecurity.NONE.withTls();
         if (authorities != null)

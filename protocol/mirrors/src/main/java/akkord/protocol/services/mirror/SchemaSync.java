@@ -18,6 +18,7 @@ final class SchemaSync {
         new RegistryImport(
                         mirror.schemaRegistry(),
                         SourceProperties.registryAuthorization(mirror.source()),
+                        SourceProperties.authorities(mirror.source()),
                         request -> null,
                         reason -> {})
                 .checkSource();
@@ -46,6 +47,7 @@ final class SchemaSync {
             new RegistryImport(
                             mirror.schemaRegistry(),
                             authorization,
+                            SourceProperties.authorities(login),
                             here,
                             reason -> leftOut.add("a schema does not follow: " + reason))
                     .run(false);

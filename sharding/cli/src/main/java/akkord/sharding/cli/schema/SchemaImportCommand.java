@@ -66,7 +66,7 @@ final class SchemaImportCommand extends NodeCommand {
         try (AkkordClient node = connection.open()) {
             // fails early if the node cannot be reached, or the user lacks the right
             node.call(SchemasMethods.IMPORT_SCHEMAS, ImportSchemasRequest.getDefaultInstance());
-            copied = new RegistryImport(source, authorization, request -> send(node, request), this::leaveOut)
+            copied = new RegistryImport(source, authorization, "", request -> send(node, request), this::leaveOut)
                     .run(dropContracts);
         }
         out().println("Imported " + Quantities.count(copied, "version") + ".");

@@ -118,6 +118,11 @@ public final class SourceProperties {
         return token == null ? null : "Bearer " + token.replaceAll("[^!-~]", "");
     }
 
+    /** The authorities of the client's trust store as PEM; empty if it has none. */
+    public static String authorities(MirrorImage.Source source) {
+        return source.properties().getOrDefault("ssl.truststore.certificates", "");
+    }
+
     /** The options of the SASL login among checked properties; empty without SASL. */
     public static Map<String, String> login(Map<String, String> properties) {
         Map<String, String> options = new HashMap<>();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import akkord.protocol.grpc.v1.SchemaDefinition;
 import akkord.protocol.grpc.v1.SchemaVersion;
 import akkord.protocol.grpc.v1.SubjectSettings;
+import akkord.protocol.security.tls.ClientSockets;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a registry that has Confluent's REST API. It uses only requests that Karapace, Redpanda and Apicurio answer too. */
@@ -32,12 +35,18 @@ final class OtherRegistry {
 
     private final String url;
     private final @Nullable String authorization;
+    private final String authorities;
+    private @Nullable SSLSocketFactory tls;
 
     /** @param hasContract whether it has metadata or rules, which {@code version} lacks */
     record Version(SchemaVersion version, boolean hasContract) {}
 
-    /** @param authorization the value of that header */
-    OtherRegistry(String url, @Nullable String authorization) {
+    /**
+     * @param authorization the value of that header
+     * @param authorities as PEM; trusted beside the JVM's default ones
+     */
+    OtherRegistry(String url, @Nullable String authorization, String authorities) {
+        this.authorities = authorities;
         this.url = url.replaceFirst("/+$", "");
         this.authorization = authorization;
     }
@@ -121,6 +130,12 @@ final class OtherRegistry {
         return URLEncoder.encode(segment, UTF_8).replace("+", "%20");
     }
 
+    /** One factory for all requests, so that they share a connection. */
+    private SSLSocketFactory tls() throws IOException {
+        if (tls == null) tls = ClientSockets.alsoTrusting(authorities);
+        return tls;
+    }
+
     /** Empty for the status 404. Redirects are not followed, so the credentials go nowhere else. */
     private Optional<JsonNode> get(String path) throws IOException {
         int status;
@@ -128,6 +143,7 @@ final class OtherRegistry {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) URI.create(url + path).toURL().openConnection();
+            if (connection instanceof HttpsURLConnection secure) secure.setSSLSocketFactory(tls());
             connection.setInstanceFollowRedirects(false);
             connection.setConnectTimeout(TIMEOUT_MILLIS);
             connection.setReadTimeout(TIMEOUT_MILLIS);

@@ -32,11 +32,16 @@ public final class RegistryImport {
 
     /**
      * @param authorization the value of that header
+     * @param authorities as PEM; trusted beside the JVM's default ones
      * @param leftOut gets the reason for each version or subject that is not copied
      */
     public RegistryImport(
-            String url, @Nullable String authorization, Destination destination, Consumer<String> leftOut) {
-        this.source = new OtherRegistry(url, authorization);
+            String url,
+            @Nullable String authorization,
+            String authorities,
+            Destination destination,
+            Consumer<String> leftOut) {
+        this.source = new OtherRegistry(url, authorization, authorities);
         this.destination = destination;
         this.leftOut = leftOut;
     }
