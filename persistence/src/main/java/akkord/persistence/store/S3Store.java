@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -26,8 +28,12 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -39,19 +45,28 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  */
 final class S3Store implements ObjectStore {
 
-    private static final String TRUST_STORE = "javax.net.ssl.trustStore";
+    private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
+    private static final int NOT_IMPLEMENTED = 501;
     private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final String NO_SUCH_KEY = "NoSuchKey";
     private static final int VERSIONS_MAX = 100;
 
-    /** The socket's own timeout comes first, because its error says more. */
+    /** How many timeouts a request may make no progress. */
     private static final int TIMEOUTS = 2;
 
-    /** The store sends only blanks while it copies an object. */
+    /** While it copies an object, AWS sends only blanks, and MinIO sends nothing. */
     private static final int TIMEOUTS_OF_COPY = 60;
 
-    private static final Set<Integer> MISCONFIGURED = Set.of(301, 400, 401, 403, 404);
+    private static final Set<Integer> MISCONFIGURED = Set.of(301, 400, 401, 403, 404, NOT_IMPLEMENTED);
     /** Error codes with status 400 that are no fault of the settings. */
-    private static final Set<String> TRANSIENT = Set.of("RequestTimeout", "BadDigest", "IncompleteBody");
+    private static final Set<String> TRANSIENT = Set.of(
+            "RequestTimeout",
+            "BadDigest",
+            "IncompleteBody",
+            "KMS.ThrottlingException",
+            "KMS.KMSInternalException",
+            "KMS.DependencyTimeoutException",
+            "KMS.KeyUnavailableException");
 
     private final S3Client client;
     private final String bucket;
@@ -67,6 +82,9 @@ final class S3Store implements ObjectStore {
             .<String, String>build()
             .asMap();
 
+    /** Cloudflare R2 names a version in each response, but has no versions. */
+    private volatile boolean hasVersions = true;
+
     private S3Store(S3Client client, WatchedConnections connections, StoreSettings settings) {
         this.connections = connections;
         this.options = settings.options();
@@ -77,9 +95,6 @@ final class S3Store implements ObjectStore {
     }
 
     static ObjectStore open(StoreSettings settings) throws StoreException {
-        // Nodes start without the JDK's certificate authorities to save time. The SDK needs them, also to get
-        // credentials.
-        if ("NONE".equals(System.getProperty(TRUST_STORE))) System.clearProperty(TRUST_STORE);
         WatchedConnections connections = new WatchedConnections(settings.timeout());
         S3ClientBuilder builder = S3Client.builder()
                 .httpClient(UrlConnectionHttpClient.create(connections))
@@ -94,7 +109,7 @@ final class S3Store implements ObjectStore {
             if (!settings.endpoint().isEmpty())
                 builder.endpointOverride(URI.create(settings.endpoint()))
                         .forcePathStyle(!settings.options().virtualHosted())
-                        .region(Region.US_EAST_1);
+                        .region(regionOfEndpoint());
             if (!settings.region().isEmpty()) builder.region(Region.of(settings.region()));
             return new S3Store(builder.build(), connections, settings);
         } catch (SdkException | IllegalArgumentException unusable) {
@@ -104,6 +119,13 @@ final class S3Store implements ObjectStore {
                     "check akkord.store.region and akkord.store.endpoint: " + unusable.getMessage(),
                     unusable);
         }
+    }
+
+    /** Unlike the SDK's default, this does not ask EC2's metadata service: the machine's region says nothing about an endpoint. */
+    private static Region regionOfEndpoint() {
+        return new AwsRegionProviderChain(
+                        new SystemSettingsRegionProvider(), new AwsProfileRegionProvider(), () -> Region.US_EAST_1)
+                .getRegion();
     }
 
     private interface Request<T> {
@@ -119,11 +141,11 @@ final class S3Store implements ObjectStore {
         try (WatchedConnections.Request watch = connections.begin(timeouts)) {
             return request.send(watch);
         } catch (S3Exception refused) {
-            String code = refused.awsErrorDetails() == null
-                    ? ""
-                    : String.valueOf(refused.awsErrorDetails().errorCode());
-            if (code.equals("NoSuchKey")) throw StoreException.missing(nameOf(key));
-            boolean isLasting = MISCONFIGURED.contains(refused.statusCode()) && !TRANSIENT.contains(code);
+            String code = codeOf(refused);
+            if (code.equals(NO_SUCH_KEY)) throw StoreException.missing(nameOf(key));
+            boolean isLasting = MISCONFIGURED.contains(refused.statusCode())
+                    && !TRANSIENT.contains(code)
+                    && !refused.isThrottlingException();
             throw new StoreException(
                     isLasting ? StoreException.Kind.MISCONFIGURED : StoreException.Kind.UNAVAILABLE,
                     failed + "the store answers " + refused.statusCode() + " " + code
@@ -134,10 +156,21 @@ final class S3Store implements ObjectStore {
         }
     }
 
+    private static String codeOf(S3Exception refused) {
+        return refused.awsErrorDetails() == null
+                ? ""
+                : String.valueOf(refused.awsErrorDetails().errorCode());
+    }
+
     private static String advice(int status, String code) {
         if (code.equals("NoSuchBucket")) return "; create the bucket, or correct akkord.store.bucket";
         if (status == 401 || status == 403) return "; check the access keys and their permissions for the bucket";
-        if (status == 301 || code.equals("AuthorizationHeaderMalformed")) return "; check akkord.store.region";
+        if (status == 301 || code.equals("AuthorizationHeaderMalformed") || code.equals("InvalidRegionName"))
+            return "; check akkord.store.region, or AWS_REGION if that is empty";
+        if (code.equals("InvalidStorageClass")) return "; check akkord.store.storage-class";
+        if (code.startsWith("KMS.") && !TRANSIENT.contains(code)) return "; check akkord.store.kms-key-id";
+        if (status == NOT_IMPLEMENTED)
+            return "; check that the store has akkord.store.server-side-encryption and storage-class as they are set";
         return "";
     }
 
@@ -149,8 +182,14 @@ final class S3Store implements ObjectStore {
     @Override
     public void putShortLived(String key, Content content) throws IOException {
         String version = write(key, content).versionId();
-        String replaced = version == null || version.equals("null") ? null : versions.put(key, version);
-        if (replaced != null) deleteVersion(key, replaced);
+        if (!hasVersions || version == null || version.equals("null")) return;
+        String replaced = versions.put(key, version);
+        if (replaced == null || replaced.equals(version)) return;
+        try {
+            deleteVersion(key, replaced);
+        } catch (StoreException failed) {
+            LOG.warn("A replaced version stays in the bucket: {}", failed.getMessage());
+        }
     }
 
     private PutObjectResponse write(String key, Content content) throws IOException {
@@ -233,15 +272,21 @@ final class S3Store implements ObjectStore {
     @Override
     public void delete(String key) throws IOException {
         String version = versions.remove(key);
-        if (version != null && deleteVersion(key, version)) return;
-        send(
-                "delete",
-                key,
-                watch -> client.deleteObject(delete -> delete.bucket(bucket).key(prefix + key)));
+        if (hasVersions && version != null && deleteVersion(key, version)) return;
+        send("delete", key, watch -> {
+            try {
+                return client.deleteObject(delete -> delete.bucket(bucket).key(prefix + key));
+            } catch (S3Exception refused) {
+                // AWS reports success for a missing object, and Google Cloud Storage an error.
+                if (codeOf(refused).equals(NO_SUCH_KEY))
+                    return DeleteObjectResponse.builder().build();
+                throw refused;
+            }
+        });
     }
 
-    /** Leaves no delete marker. Returns false if the bucket's policy or a lock forbids it. */
-    private boolean deleteVersion(String key, String version) throws IOException {
+    /** Leaves no delete marker. Returns false if the store has no versions, or the bucket's policy or a lock forbids it. */
+    private boolean deleteVersion(String key, String version) throws StoreException {
         try {
             send(
                     "delete",
@@ -251,6 +296,8 @@ final class S3Store implements ObjectStore {
             return true;
         } catch (StoreException refused) {
             if (refused.kind() == StoreException.Kind.UNAVAILABLE) throw refused;
+            if (refused.getCause() instanceof S3Exception answer && answer.statusCode() == NOT_IMPLEMENTED)
+                hasVersions = false;
             return false;
         }
     }

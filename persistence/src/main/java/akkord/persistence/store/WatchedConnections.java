@@ -1,5 +1,6 @@
 package akkord.persistence.store;
 
+import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class WatchedConnections implements UrlConnectionFactory, AutoCloseable {
                 () -> requests.values().forEach(Request::closeIfStalled), millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Watches this thread's connections until the result is closed. @param timeouts how many may pass without progress */
+    /** Watches this thread's connections until the result is closed. @param timeouts how many may pass without progress; at least 2 */
     Request begin(int timeouts) {
         Request request = new Request(timeout.toNanos() * timeouts);
         requests.put(Thread.currentThread(), request);
@@ -95,6 +96,8 @@ final class WatchedConnections implements UrlConnectionFactory, AutoCloseable {
         }
 
         private synchronized void attempt(HttpURLConnection next) {
+            // The socket's own timeout comes one timeout earlier than the watch, because its error says more.
+            next.setReadTimeout(Ints.saturatedCast(TimeUnit.NANOSECONDS.toMillis(patienceNanos - timeout.toNanos())));
             connection = next;
             progressNanos = System.nanoTime();
         }
