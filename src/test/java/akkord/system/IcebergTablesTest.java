@@ -22,6 +22,7 @@ import akkord.system.security.SecuredSettings;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.io.MoreFiles;
 import com.typesafe.config.ConfigFactory;
+import java.io.File;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -457,6 +459,10 @@ class IcebergTablesTest {
 
         prices.await("one file has both rows", table -> table.getFiles() == 1);
         assertThat(values(readers.read(node, "prices"))).containsExactly(json("{'n':1.0}"), json("{'n':1.5}"));
+        File metadata = prices.folder().resolve("metadata").toFile();
+        Eventually.holds("the last metadata file is the current one", PATIENCE, () -> prices.awaitCopied()
+                .getMetadataLocation()
+                .endsWith(Collections.max(List.of(metadata.list((folder, name) -> name.endsWith(".json"))))));
     }
 
     @Test
@@ -479,6 +485,19 @@ class IcebergTablesTest {
         assertThatThrownBy(() -> readers.read(node, "described")).hasMessageContaining("ForbiddenError");
         // The metrics are only for users who may see all topics.
         cluster.admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
+    }
+
+    @Test
+    void theCatalogFindsATopicWithDotsWhereClickHouseAsksForIt() throws Exception {
+        String location = topic("eu.shop.orders").create(1).awaitCopied().getMetadataLocation();
+        String folder = location.substring(0, location.lastIndexOf("/metadata/"));
+        String folderName = folder.substring(folder.lastIndexOf('/'));
+
+        for (String path : List.of(
+                "topics/tables/eu.shop.orders", "topics.eu.shop/tables/orders", "topics%1Feu%1Fshop/tables/orders"))
+            assertThat(get("/iceberg/v1/namespaces/" + path).body()).as(path).contains(folderName);
+        assertThat(get("/iceberg/v1/namespaces/eu.shop/tables/orders").statusCode())
+                .isEqualTo(404);
     }
 
     @Test

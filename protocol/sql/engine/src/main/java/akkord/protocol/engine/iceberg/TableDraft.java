@@ -4,6 +4,7 @@ import akkord.protocol.engine.iceberg.columns.Columns;
 import akkord.protocol.grpc.engine.TableColumns;
 import akkord.protocol.grpc.engine.TableCommit;
 import akkord.protocol.grpc.engine.TableJob;
+import akkord.protocol.iceberg.TableFileNames;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,18 +67,26 @@ final class TableDraft implements TableOperations {
 
     private final TableFiles files;
     private final long epoch;
+
+    /** The URI of the metadata file that this draft began with; empty for a new table. */
+    private final String base;
+
     private final Table table = new BaseTable(this, "table", report -> {});
     private TableMetadata metadata;
     private boolean hasChanged;
 
-    private TableDraft(TableFiles files, long epoch, TableMetadata metadata) {
+    private TableDraft(TableFiles files, long epoch, String base, TableMetadata metadata) {
         this.files = files;
         this.epoch = epoch;
+        this.base = base;
         this.metadata = metadata;
+        // A table of release 0.4.0 gets a metadata file with a version, even if it gets no new rows.
+        hasChanged = !base.isEmpty() && TableFileNames.versionOf(base).isEmpty();
     }
 
     static TableDraft forReading(TableFiles files, TableCommit commit) {
-        return new TableDraft(files, 0, TableMetadataParser.read(files, commit.getMetadataLocation()));
+        return new TableDraft(
+                files, 0, commit.getMetadataLocation(), TableMetadataParser.read(files, commit.getMetadataLocation()));
     }
 
     static TableDraft forWriting(TableFiles files, TableJob job) {
@@ -85,6 +94,7 @@ final class TableDraft implements TableOperations {
         return new TableDraft(
                 files,
                 job.getEpoch(),
+                location,
                 location.isEmpty()
                         ? TableMetadata.newTableMetadata(
                                 Columns.OF_RECORDS, PartitionSpec.unpartitioned(), job.getLocation(), PROPERTIES)
@@ -261,7 +271,8 @@ final class TableDraft implements TableOperations {
     /** Uploads all new files, and describes the new version in the commit. Writes nothing if the table has not changed. */
     void save(TableCommit.Builder commit) {
         if (!hasChanged) return;
-        String location = metadataFileLocation(UUID.randomUUID() + ".metadata.json");
+        String location =
+                metadata.location() + "/metadata/" + TableFileNames.nextMetadataFile(base, epoch, UUID.randomUUID());
         TableMetadataParser.write(metadata, files.newOutputFile(location));
         files.flush();
         commit.setMetadataLocation(location)
@@ -278,15 +289,23 @@ final class TableDraft implements TableOperations {
                 : Long.parseLong(metadata.currentSnapshot().summary().getOrDefault(name, "0"));
     }
 
-    /** Returns the names of all files that the metadata refers to. */
-    Set<String> usedNames() {
+    /**
+     * Returns the names of the current metadata file and of the files that it refers to. An earlier metadata file is left out if its
+     * name sorts later, as those of release 0.4.0 do: readers of the folder would take it for the newest.
+     */
+    Set<String> usedNames(String metadataLocation) {
+        String current = TableFileNames.nameOf(metadataLocation);
         Set<String> names = new HashSet<>();
-        Consumer<String> use = uri -> names.add(TableFiles.name(uri));
-        metadata.previousFiles().forEach(previous -> use.accept(previous.file()));
+        Consumer<String> use = uri -> names.add(TableFileNames.nameOf(uri));
+        names.add(current);
+        metadata.previousFiles().stream()
+                .map(previous -> TableFileNames.nameOf(previous.file()))
+                .filter(previous -> previous.compareTo(current) < 0)
+                .forEach(names::add);
         for (Snapshot snapshot : metadata.snapshots()) {
             use.accept(snapshot.manifestListLocation());
             for (ManifestFile manifest : snapshot.allManifests(files)) {
-                if (!names.add(TableFiles.name(manifest.path()))) continue;
+                if (!names.add(TableFileNames.nameOf(manifest.path()))) continue;
                 if (manifest.content() == ManifestContent.DATA)
                     forEach(ManifestFiles.readPaths(manifest, files, metadata.specsById()), use);
                 else

@@ -6,6 +6,7 @@ import akkord.protocol.grpc.engine.EngineSetup;
 import akkord.protocol.grpc.engine.NodeCall;
 import akkord.protocol.grpc.engine.TableCall;
 import akkord.protocol.grpc.engine.TableReply;
+import akkord.protocol.iceberg.TableFileNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,11 +43,6 @@ final class TableFiles implements FileIO {
         folder.toFile().mkdirs();
     }
 
-    /** Returns the last part of a URI, which is unique. */
-    static String name(String uri) {
-        return uri.substring(uri.lastIndexOf('/') + 1);
-    }
-
     void call(TableCall.Builder call) {
         link.call(NodeCall.newBuilder().setTable(call.setTopic(topic)), TableReply.parser());
     }
@@ -54,7 +50,7 @@ final class TableFiles implements FileIO {
     /** Returns a copy of the file, which the node downloads unless the process has it. */
     Path read(String uri) {
         return cached(
-                name(uri),
+                TableFileNames.nameOf(uri),
                 target -> call(TableCall.newBuilder().setDownload(uri).setPath(target.toString())));
     }
 
@@ -74,7 +70,7 @@ final class TableFiles implements FileIO {
     /** Returns where to write a new file, which the next {@link #flush} uploads. */
     Path create(String uri) {
         unsent.add(uri);
-        return use(name(uri));
+        return use(TableFileNames.nameOf(uri));
     }
 
     /** Returns the name for a file that ends with the statement. */
@@ -87,7 +83,9 @@ final class TableFiles implements FileIO {
     /** Uploads the new files, and lets the cache delete all copies that were returned so far. */
     void flush() {
         for (String uri : unsent)
-            call(TableCall.newBuilder().setUpload(uri).setPath(use(name(uri)).toString()));
+            call(TableCall.newBuilder()
+                    .setUpload(uri)
+                    .setPath(use(TableFileNames.nameOf(uri)).toString()));
         unsent.clear();
         release();
     }
@@ -118,7 +116,7 @@ final class TableFiles implements FileIO {
 
     /** Frees the space of a file that the table no longer has. Only for a writer, which has its process to itself. */
     void discardCopy(String uri) {
-        use(name(uri)).toFile().delete();
+        use(TableFileNames.nameOf(uri)).toFile().delete();
     }
 
     @Override

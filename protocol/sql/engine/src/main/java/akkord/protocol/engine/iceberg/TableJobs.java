@@ -38,8 +38,7 @@ public final class TableJobs {
     }
 
     private static void sweep(OpenTable table) throws IOException {
-        Set<String> used = table.draft().usedNames();
-        used.add(TableFiles.name(table.next().getMetadataLocation()));
+        Set<String> used = table.draft().usedNames(table.next().getMetadataLocation());
         table.files()
                 .call(TableCall.newBuilder()
                         .setSweep(true)

@@ -1,5 +1,6 @@
 package akkord.protocol.engine.iceberg;
 
+import akkord.protocol.iceberg.TableFileNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ record Upsert(OpenTable table) {
     /** Reads the keys from a cached extract, so that a table which is larger than the cache is not downloaded for each commit. */
     private RoaringBitmap replacedIn(LiveFile file) {
         String location = file.data().location();
-        Path keys = table.files().cached(TableFiles.name(location) + ".keys", extract -> table.duck()
+        Path keys = table.files().cached(TableFileNames.nameOf(location) + ".keys", extract -> table.duck()
                 .execute("COPY (SELECT _partition, " + KEY + " AS key, file_row_number AS pos FROM "
                         + ParquetSql.numbered(table.files().read(location)) + ") TO " + ParquetSql.literal(extract)
                         + " (FORMAT parquet)"));

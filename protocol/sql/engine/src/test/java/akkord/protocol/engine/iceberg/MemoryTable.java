@@ -17,6 +17,7 @@ import akkord.protocol.grpc.v1.Failure;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.iceberg.TableFileNames;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -142,7 +143,7 @@ final class MemoryTable {
         if (call.hasCommit()) job.setBase(call.getCommit()).clearOrigin();
         if (call.hasSweep()) {
             List<String> used = Files.readAllLines(Path.of(call.getPath()));
-            store.keySet().removeIf(uri -> !used.contains(TableFiles.name(uri)));
+            store.keySet().removeIf(uri -> !used.contains(TableFileNames.nameOf(uri)));
         }
     }
 }

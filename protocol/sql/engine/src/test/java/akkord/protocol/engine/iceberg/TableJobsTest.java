@@ -11,6 +11,7 @@ import akkord.protocol.config.SqlTableSettings;
 import akkord.protocol.engine.iceberg.columns.Columns;
 import akkord.protocol.engine.iceberg.columns.Declarations;
 import akkord.protocol.grpc.engine.TableColumns;
+import akkord.protocol.iceberg.TableFileNames;
 import akkord.protocol.schemas.Field;
 import akkord.protocol.schemas.Shape;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,6 +83,49 @@ class TableJobsTest {
         assertThat(table.job.getBase().getMetadataLocation())
                 .as("without new records")
                 .isEqualTo(last);
+    }
+
+    @Test
+    void theLastMetadataFileByNameAndByNumberIsTheCurrentOne() {
+        for (int n = 0; n < 12; n++) {
+            table.job.setEpoch(8 + n / 4);
+            table.write("k", "{'n':" + n + "}");
+            table.run(APPEND);
+
+            assertThat(metadataFiles()).last().isEqualTo(table.job.getBase().getMetadataLocation());
+        }
+        assertThat(metadataFiles().stream()
+                        .map(uri -> Integer.parseInt(TableFileNames.nameOf(uri).split("-", 2)[0])))
+                .hasSize(12)
+                .isSorted()
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anIdleTableOfRelease040KeepsItsRowsAndLosesTheNamesWithoutAVersion() throws IOException {
+        table.job.setEpoch(9);
+        for (int n = 0; n < 3; n++) {
+            table.write("k", "{'n':" + n + "}");
+            table.run(APPEND);
+            String asOf040 = "memory:/table/metadata/9-" + UUID.randomUUID() + TableFileNames.METADATA_ENDING;
+            table.store.put(asOf040, table.store.remove(table.job.getBase().getMetadataLocation()));
+            table.job.getBaseBuilder().setMetadataLocation(asOf040);
+        }
+
+        table.job.setEpoch(10);
+        table.run(APPEND);
+        assertThat(table.job.getBase().getMetadataLocation()).contains("/0000000010-0000000010-");
+        table.run(SWEEP);
+
+        assertThat(metadataFiles()).last().isEqualTo(table.job.getBase().getMetadataLocation());
+        assertThat(table.select("n")).containsExactly("0", "1", "2");
+    }
+
+    private List<String> metadataFiles() {
+        return table.store.keySet().stream()
+                .filter(uri -> uri.endsWith(TableFileNames.METADATA_ENDING))
+                .sorted()
+                .toList();
     }
 
     @Test

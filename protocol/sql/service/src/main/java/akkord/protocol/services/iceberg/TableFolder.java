@@ -2,6 +2,7 @@ package akkord.protocol.services.iceberg;
 
 import akkord.protocol.config.IcebergTopics;
 import akkord.protocol.grpc.engine.TableCommit;
+import akkord.protocol.iceberg.TableFileNames;
 import akkord.protocol.metadata.TopicImage;
 import java.io.IOException;
 import java.util.Comparator;
@@ -13,12 +14,11 @@ import java.util.regex.Pattern;
 
 /**
  * One table's objects, below {@code CLUSTER/iceberg/TOPIC-ID}: {@code data}, {@code metadata}, and {@code commits} with a copy of the
- * journal's last commit. Each name begins with its writer's epoch. Blocks.
+ * journal's last commit. Each name has its writer's epoch ({@link TableFileNames}). Blocks.
  */
 record TableFolder(TableStore store, String key) {
 
     private static final Pattern FILE = Pattern.compile(".*/([\\w-]+/iceberg/[\\w-]+)(/(?:data|metadata)/\\d[\\w.-]*)");
-    private static final Pattern EPOCH = Pattern.compile("(\\d{1,18})-.*");
     private static final String COMMIT = ".commit";
 
     static String parent(String clusterId) {
@@ -74,9 +74,9 @@ record TableFolder(TableStore store, String key) {
      * deposed writer deletes none of its files.
      */
     void sweep(long epoch, Predicate<String> isUsedName) throws IOException {
-        store.deleteIf(key + "/", file -> {
-            Matcher name = EPOCH.matcher(file.substring(file.lastIndexOf('/') + 1));
-            return name.matches() && Long.parseLong(name.group(1)) <= epoch && !isUsedName.test(name.group());
-        });
+        store.deleteIf(
+                key + "/",
+                file -> TableFileNames.epochOf(file).stream().anyMatch(ofFile -> ofFile <= epoch)
+                        && !isUsedName.test(TableFileNames.nameOf(file)));
     }
 }

@@ -5,6 +5,7 @@ import akkord.protocol.config.TopicSettings;
 import akkord.protocol.grpc.engine.LogBounds;
 import akkord.protocol.grpc.engine.TableCommit;
 import akkord.protocol.grpc.engine.TableJob;
+import akkord.protocol.iceberg.TableFileNames;
 import akkord.protocol.metadata.TableChanges;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.time.Backoff;
@@ -133,10 +134,21 @@ final class TableWriter {
                     .build());
         boolean isBehind = Commits.lag(own.current(), logs) > 0;
         if (!isBehind) completeMillis = now;
+        if (mayHaveLaterNames(before)) sweptMillis = 0;
         if (now >= upkeepDueMillis) keepUp(own, job, isIdle);
         return isBehind && !before.getPositionsList().equals(own.current().getPositionsList())
                 ? 0
                 : settings.commitMillis();
+    }
+
+    /**
+     * Whether the folder may have metadata files whose names sort after that of the next version: those of the former generation, or of
+     * release 0.4.0. Readers of the folder see an old version until a sweep has deleted them.
+     */
+    private static boolean mayHaveLaterNames(TableCommit commit) {
+        return Commits.exists(commit)
+                ? TableFileNames.versionOf(commit.getMetadataLocation()).isEmpty()
+                : commit.getGeneration() > 0;
     }
 
     /** Notes a pause that no step has seen. */

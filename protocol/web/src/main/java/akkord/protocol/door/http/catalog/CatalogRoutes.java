@@ -27,6 +27,9 @@ public final class CatalogRoutes {
     private static final String ONE_NAMESPACE = ROOT + "/namespaces/{namespace}";
     private static final String ONE_TABLE = ONE_NAMESPACE + "/tables/{table}";
 
+    /** Stands between the levels of a namespace in a path. */
+    private static final char LEVEL_SEPARATOR = 0x1f;
+
     private CatalogRoutes() {}
 
     public static List<Route> all() {
@@ -114,11 +117,18 @@ public final class CatalogRoutes {
                                 .toList())));
     }
 
+    /** ClickHouse splits a table's full name at its last dot, so it asks for {@code shop.orders} in the namespace {@code topics.shop}. */
+    private static String topicOf(HttpCall call) {
+        String[] parts = (call.path("namespace") + "." + call.path("table"))
+                .replace(LEVEL_SEPARATOR, '.')
+                .split("\\.", 2);
+        check(parts[0]);
+        return parts[1];
+    }
+
     private static CompletionStage<HttpResponse> table(HttpCall call) {
-        check(call.path("namespace"));
         return call.service(Topics.class)
-                .loadTable(
-                        TableRequest.newBuilder().setTopic(call.path("table")).build())
+                .loadTable(TableRequest.newBuilder().setTopic(topicOf(call)).build())
                 .thenApply(
                         table -> HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, Json.inPieces(out -> {
                             out.writeStartObject();
