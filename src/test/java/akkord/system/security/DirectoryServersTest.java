@@ -61,6 +61,25 @@ class DirectoryServersTest {
     }
 
     @Test
+    void thePrimaryGroupOfActiveDirectoryCountsAndOneThatCannotBeReadMakesTheGroupsUnknown() throws Exception {
+        ldap.addUser("bob", "team-bob");
+        ldap.addPrimaryGroup("bob", "Domain Users", 513);
+        ldap.addUser("eve", "team-eve");
+        ldap.setAttribute("eve", "primaryGroupID", "513");
+
+        assertThat(outcome(checks().password("bob", "secret-of-bob"))).isEqualTo("ldap:bob [Domain Users, team-bob]");
+        assertThat(outcome(checks().password("eve", "secret-of-eve"))).isEqualTo("ldap:eve unknown");
+    }
+
+    @Test
+    void aKerberosNameInAnotherCaseGetsTheGroupsOfItsEntry() throws Exception {
+        ldap.addUser("Ann.Smith", "team-smith");
+
+        assertThat(outcome(checks("ldap.groups-for-kerberos=true").sources().ofKerberos("ann.smith")))
+                .isEqualTo("ann.smith [team-smith]");
+    }
+
+    @Test
     void everyFailedLoginGetsTheSameError() {
         Authenticator checks = checks();
         for (String login : List.of(

@@ -16,8 +16,15 @@ import org.jose4j.lang.JoseException;
 public final class MockProvider implements AutoCloseable {
     private final TokenIssuer keys = new TokenIssuer();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    private final Map<String, Map.Entry<Integer, String>> responses = new ConcurrentHashMap<>();
+    private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
     private final Map<String, String> requests = new ConcurrentHashMap<>();
+
+    record Response(int status, String singleQuotedJson) {}
+
+    interface Endpoint {
+        /** @param authorization that header; null if there is none */
+        Response answer(String authorization, String body) throws JoseException;
+    }
 
     public MockProvider() throws IOException, JoseException {
         answer(
@@ -40,7 +47,11 @@ public final class MockProvider implements AutoCloseable {
     }
 
     public void answer(String path, int status, String singleQuotedJson) {
-        responses.put(path, Map.entry(status, singleQuotedJson.replace('\'', '"')));
+        answer(path, (authorization, body) -> new Response(status, singleQuotedJson));
+    }
+
+    void answer(String path, Endpoint endpoint) {
+        endpoints.put(path, endpoint);
     }
 
     /** Returns the authorization and the body. */
@@ -58,13 +69,16 @@ public final class MockProvider implements AutoCloseable {
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
             String path = exchange.getRequestURI().getPath();
-            requests.put(
-                    path,
-                    exchange.getRequestHeaders().getFirst("Authorization") + " "
-                            + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-            Map.Entry<Integer, String> response = responses.getOrDefault(path, Map.entry(404, ""));
-            exchange.sendResponseHeaders(response.getKey(), 0);
-            exchange.getResponseBody().write(response.getValue().getBytes(UTF_8));
+            String authorization = exchange.getRequestHeaders().getFirst("Authorization");
+            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            requests.put(path, authorization + " " + body);
+            Endpoint endpoint = endpoints.get(path);
+            Response response = endpoint == null ? new Response(404, "") : endpoint.answer(authorization, body);
+            exchange.sendResponseHeaders(response.status(), 0);
+            exchange.getResponseBody()
+                    .write(response.singleQuotedJson().replace('\'', '"').getBytes(UTF_8));
+        } catch (JoseException unsigned) {
+            throw new IOException(unsigned);
         }
     }
 

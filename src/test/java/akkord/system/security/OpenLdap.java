@@ -5,10 +5,13 @@ import akkord.system.Ports;
 import akkord.system.kafka.Debian;
 import akkord.system.kafka.Ran;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Hashtable;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -40,6 +43,8 @@ public final class OpenLdap implements AutoCloseable {
         Authority.Issued keys = authority.issue("ldap");
         Path config = Files.writeString(folder.resolve("slapd.conf"), """
                 include %1$s/etc/ldap/schema/core.schema
+                attributetype ( 1.2.840.113556.1.4.98 NAME 'primaryGroupID' EQUALITY integerMatch SYNTAX 1.3.6.1.4.1.1466.115.121.1.27 )
+                attributetype ( 1.2.840.113556.1.4.146 NAME 'objectSid' EQUALITY octetStringMatch SYNTAX 1.3.6.1.4.1.1466.115.121.1.40 )
                 modulepath %1$s/usr/lib/ldap
                 moduleload back_mdb
                 allow bind_anon_dn
@@ -97,6 +102,26 @@ public final class OpenLdap implements AutoCloseable {
         add("cn=" + group + "," + BASE, "groupOfNames", Map.of("member", dn(name)));
     }
 
+    /** Gives the user a new primary group as Active Directory does: the group has a number, and does not list the user. */
+    void addPrimaryGroup(String user, String group, int number) throws NamingException {
+        add("cn=" + group + "," + BASE, "groupOfNames", Map.of("member", ADMIN, "objectSid", securityId(number)));
+        setAttribute(user, "primaryGroupID", Integer.toString(number));
+        setAttribute(user, "objectSid", securityId(number + 1000));
+    }
+
+    void setAttribute(String user, String name, Object value) throws NamingException {
+        admin.modifyAttributes(dn(user), DirContext.REPLACE_ATTRIBUTE, new BasicAttributes(name, value));
+    }
+
+    /** Returns S-1-5-21-X-Y-Z-NUMBER. The domain's part has bytes that are not UTF-8, and some that a filter must escape. */
+    private static byte[] securityId(int number) {
+        return ByteBuffer.allocate(28)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(HexFormat.of().parseHex("010500000000000515000000" + "ff28292a" + "5c80fe00" + "a1b2c3d4"))
+                .putInt(number)
+                .array();
+    }
+
     public void removeMemberOf(String group) throws NamingException {
         admin.modifyAttributes(
                 "cn=" + group + "," + BASE, DirContext.REPLACE_ATTRIBUTE, new BasicAttributes("member", ADMIN));
@@ -134,7 +159,7 @@ public final class OpenLdap implements AutoCloseable {
         return "uid=" + user + ",ou=people," + BASE;
     }
 
-    private void add(String dn, String type, Map<String, String> values) throws NamingException {
+    private void add(String dn, String type, Map<String, ?> values) throws NamingException {
         BasicAttributes entry = new BasicAttributes("objectClass", type);
         entry.get("objectClass").add("extensibleObject");
         values.forEach(entry::put);

@@ -13,6 +13,7 @@ final class Secrets {
             "akkord.store.secret-access-key",
             "akkord.security.first-user.password",
             "akkord.authentication.oidc.client-secret",
+            "akkord.authentication.oidc.device-client-secret",
             "akkord.authentication.ldap.bind-password",
             "akkord.authentication.http.secret");
 

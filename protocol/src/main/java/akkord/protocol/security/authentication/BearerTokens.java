@@ -68,6 +68,7 @@ public final class BearerTokens {
             List<String> audiences,
             String userClaim,
             String groupsClaim,
+            RequiredClaims requiredClaims,
             String keysAddress,
             SigningKeys.Download keys) {}
 
@@ -91,6 +92,7 @@ public final class BearerTokens {
                 settings.list("sasl.oauthbearer.expected.audience"),
                 settings.required("sasl.oauthbearer.sub.claim.name"),
                 groupsClaim,
+                RequiredClaims.NONE,
                 address,
                 () -> SigningKeys.fetch(URI.create(address), bounds.jwksTimeout(), authorities));
         return new BearerTokens(issuer, settings, bounds);
@@ -149,9 +151,11 @@ public final class BearerTokens {
             JwtClaims claims = rules.processToClaims(token);
             if (!(claims.getClaimValue(issuer.userClaim()) instanceof String user) || user.isBlank())
                 throw new AuthenticationException("the token names no user in its claim " + issuer.userClaim());
+            issuer.requiredClaims().check(claims.getClaimsMap());
             // At many providers users enter their own address.
             if (issuer.source() == UserSource.OIDC
-                    && issuer.userClaim().equals("email")
+                    && (issuer.userClaim().equals("email")
+                            || issuer.requiredClaims().has("email"))
                     && String.valueOf(claims.getClaimValue("email_verified")).equals("false"))
                 throw new AuthenticationException("the token's email address is not verified");
             // As in Kafka, the clock skew lets a late login pass, but does not lengthen the session.

@@ -5,9 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.config.ListenerConfig;
 import akkord.protocol.security.ScramMechanism;
+import com.google.common.collect.ImmutableListMultimap;
 import com.typesafe.config.Config;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.security.cert.CertificateException;
 import java.util.Base64;
 import java.util.HashMap;
@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
@@ -30,7 +31,12 @@ import org.slf4j.LoggerFactory;
  * with {@link RejectedExecutionException} if the provider does not answer. Any thread.
  */
 public final class OpenIdProvider {
-    public static final String ISSUER = "akkord.authentication.oidc.issuer";
+    private static final String BLOCK = "akkord.authentication.oidc.";
+    public static final String ISSUER = BLOCK + "issuer";
+
+    /** All of Google's customers share this issuer, and any service account gets a token for the audience of its choice. */
+    private static final String GOOGLE = "https://accounts.google.com";
+
     private static final Logger LOG = LoggerFactory.getLogger(OpenIdProvider.class);
     private static final int THREADS = 4;
     private static final int WAITING_MAX = 100;
@@ -67,8 +73,9 @@ public final class OpenIdProvider {
     }
 
     private final String issuer;
-    private final String clientId;
-    private final String clientSecret;
+    private final OpenIdClient console;
+    private final OpenIdClient device;
+    private final Map<String, String> authorizationParameters = new HashMap<>();
     private final String scope;
     private final List<String> audiences;
     private final JsonHttp http;
@@ -77,24 +84,39 @@ public final class OpenIdProvider {
     private final AtomicBoolean isFailing = new AtomicBoolean();
     private volatile JsonHttp.@Nullable Response discovered;
 
-    /** @param own the block {@code akkord.authentication.oidc} */
+    /**
+     * @param own the block {@code akkord.authentication.oidc}
+     * @param secrets returns the secret of a setting in that block
+     */
     public OpenIdProvider(
             Config own,
-            String clientSecret,
+            UnaryOperator<String> secrets,
             String groupsClaim,
             JsonHttp http,
             ListenerConfig node,
             AuthenticationBounds bounds) {
         issuer = own.getString("issuer");
-        clientId = own.getString("client-id");
-        if (clientId.isEmpty())
-            throw new IllegalArgumentException(ISSUER + " needs akkord.authentication.oidc.client-id");
-        this.clientSecret = clientSecret;
+        String clientId = own.getString("client-id");
+        if (clientId.isEmpty()) throw new IllegalArgumentException(ISSUER + " needs " + BLOCK + "client-id");
+        console = OpenIdClient.withSecretInHeader(clientId, secrets.apply("client-secret"));
+        String deviceId = own.getString("device-client-id");
+        String deviceSecret = secrets.apply("device-client-secret");
+        if (deviceId.isEmpty() && !deviceSecret.isEmpty())
+            throw new IllegalArgumentException(BLOCK + "device-client-secret needs " + BLOCK + "device-client-id");
+        // A device request has the client's id in its body, and Okta refuses a header with credentials beside that.
+        device = deviceId.isEmpty() ? console : OpenIdClient.withSecretInBody(deviceId, deviceSecret);
+        pairs(own, "authorization-parameters").forEach(authorizationParameters::put);
+        RequiredClaims required = new RequiredClaims(pairs(own, "required-claims"));
+        if (issuer.replaceFirst("/$", "").equals(GOOGLE)
+                && Stream.of("hd", "email", "sub").noneMatch(required::has))
+            throw new IllegalArgumentException(
+                    "anyone can get a token from " + GOOGLE + ": set " + RequiredClaims.SETTING
+                            + " to your domain, such as [\"hd=example.com\"], or to values of email or sub");
         this.http = http;
         scope = Stream.concat(Stream.of("openid"), own.getStringList("scopes").stream())
                 .distinct()
                 .collect(Collectors.joining(" "));
-        audiences = Stream.concat(Stream.of(clientId), own.getStringList("audiences").stream())
+        audiences = Stream.concat(Stream.of(clientId, device.id()), own.getStringList("audiences").stream())
                 .toList();
         tokens = new BearerTokens(
                 new BearerTokens.Issuer(
@@ -103,10 +125,23 @@ public final class OpenIdProvider {
                         audiences,
                         own.getString("user-claim"),
                         groupsClaim,
+                        required,
                         issuer,
                         this::keys),
                 node,
                 bounds);
+    }
+
+    /** Reads a list of NAME=VALUE. */
+    private static ImmutableListMultimap<String, String> pairs(Config own, String key) {
+        ImmutableListMultimap.Builder<String, String> pairs = ImmutableListMultimap.builder();
+        for (String pair : own.getStringList(key)) {
+            if (!pair.matches("[^=\\s]+=.+"))
+                throw new IllegalArgumentException(BLOCK + key + " has \"" + pair + "\", expected NAME=VALUE");
+            String[] parts = pair.split("=", 2);
+            pairs.put(parts[0], parts[1]);
+        }
+        return pairs.build();
     }
 
     /**
@@ -187,31 +222,34 @@ public final class OpenIdProvider {
             String state = Nonces.next();
             String nonce = Nonces.next();
             String verifier = Nonces.next();
-            Map<String, String> query = authorizationRequest(verifier);
+            Map<String, String> query = new HashMap<>(authorizationParameters);
+            query.putAll(authorizationRequest(console, verifier));
             query.putAll(Map.of("response_type", "code", "redirect_uri", redirectUri, "state", state, "nonce", nonce));
             String url = endpoint("authorization_endpoint");
             return new Redirect(url + (url.contains("?") ? "&" : "?") + JsonHttp.form(query), state, nonce, verifier);
         });
     }
 
-    private Map<String, String> authorizationRequest(String verifier) {
+    private Map<String, String> authorizationRequest(OpenIdClient client, String verifier) {
         String challenge = Base64.getUrlEncoder()
                 .withoutPadding()
                 .encodeToString(ScramMechanism.SCRAM_SHA_256.hash(verifier.getBytes(UTF_8)));
-        return new HashMap<>(Map.of(
-                "client_id", clientId, "scope", scope, "code_challenge", challenge, "code_challenge_method", "S256"));
+        return Map.of(
+                "client_id", client.id(), "scope", scope, "code_challenge", challenge, "code_challenge_method", "S256");
     }
 
     public CompletionStage<Tokens> finish(String code, String redirectUri, String verifier, String nonce) {
-        return grant(Map.of(
-                        "grant_type",
-                        "authorization_code",
-                        "code",
-                        code,
-                        "redirect_uri",
-                        redirectUri,
-                        "code_verifier",
-                        verifier))
+        return grant(
+                        console,
+                        Map.of(
+                                "grant_type",
+                                "authorization_code",
+                                "code",
+                                code,
+                                "redirect_uri",
+                                redirectUri,
+                                "code_verifier",
+                                verifier))
                 .thenCompose(this::verified)
                 .thenApply(given -> {
                     if (!nonce.equals(unverifiedClaims(given.token()).get("nonce")))
@@ -220,8 +258,18 @@ public final class OpenIdProvider {
                 });
     }
 
+    /** Renews the tokens of the code flow. */
     public CompletionStage<Tokens> refresh(String refreshToken) {
-        return grant(Map.of("grant_type", "refresh_token", "refresh_token", refreshToken))
+        return refresh(console, refreshToken);
+    }
+
+    /** Renews the tokens of the device flow. */
+    public CompletionStage<Tokens> refreshOnDevice(String refreshToken) {
+        return refresh(device, refreshToken);
+    }
+
+    private CompletionStage<Tokens> refresh(OpenIdClient client, String refreshToken) {
+        return grant(client, Map.of("grant_type", "refresh_token", "refresh_token", refreshToken))
                 .thenCompose(this::verified)
                 .thenApply(given -> given.refreshToken().isEmpty()
                         ? new Tokens(given.token(), refreshToken, given.lifetimeMillis())
@@ -232,7 +280,8 @@ public final class OpenIdProvider {
     public CompletionStage<DeviceCode> beginOnDevice() {
         return call(() -> {
             String verifier = Nonces.next();
-            JsonHttp.Response begun = accepted(post("device_authorization_endpoint", authorizationRequest(verifier)));
+            JsonHttp.Response begun =
+                    accepted(post(device, "device_authorization_endpoint", authorizationRequest(device, verifier)));
             String url = Stream.of("verification_uri_complete", "verification_uri", "verification_url")
                     .map(begun::text)
                     .filter(JsonHttp::isUrl)
@@ -251,13 +300,15 @@ public final class OpenIdProvider {
         String[] parts = deviceCode.split("\\.", 2);
         if (parts.length < 2)
             return CompletableFuture.failedFuture(new AuthenticationException("the device code is malformed"));
-        return grant(Map.of(
-                        "grant_type",
-                        "urn:ietf:params:oauth:grant-type:device_code",
-                        "code_verifier",
-                        parts[0],
-                        "device_code",
-                        parts[1]))
+        return grant(
+                        device,
+                        Map.of(
+                                "grant_type",
+                                "urn:ietf:params:oauth:grant-type:device_code",
+                                "code_verifier",
+                                parts[0],
+                                "device_code",
+                                parts[1]))
                 .thenCompose(response -> switch (response.text("error")) {
                     case "authorization_pending" -> completedFuture(new Poll(null, false));
                     case "slow_down" -> completedFuture(new Poll(null, true));
@@ -265,17 +316,13 @@ public final class OpenIdProvider {
                 });
     }
 
-    private CompletionStage<JsonHttp.Response> grant(Map<String, String> fields) {
-        return call(() -> post("token_endpoint", fields));
+    private CompletionStage<JsonHttp.Response> grant(OpenIdClient client, Map<String, String> fields) {
+        return call(() -> post(client, "token_endpoint", fields));
     }
 
-    private JsonHttp.Response post(String endpoint, Map<String, String> fields) throws IOException {
-        Map<String, String> form = new HashMap<>(fields);
-        if (clientSecret.isEmpty()) form.put("client_id", clientId);
-        String authorization = clientSecret.isEmpty()
-                ? ""
-                : JsonHttp.basic(URLEncoder.encode(clientId, UTF_8), URLEncoder.encode(clientSecret, UTF_8));
-        JsonHttp.Response response = http.postForm(endpoint(endpoint), authorization, form);
+    private JsonHttp.Response post(OpenIdClient client, String endpoint, Map<String, String> fields)
+            throws IOException {
+        JsonHttp.Response response = client.post(http, endpoint(endpoint), fields);
         if (response.isRetriable() && !response.text("error").equals("slow_down"))
             throw new IOException("its " + endpoint + " has the status " + response.status());
         return response;

@@ -82,6 +82,8 @@ public final class LdapConnections {
                             url,
                             "java.naming.ldap.version",
                             "3",
+                            "java.naming.ldap.attributes.binary",
+                            SecurityIds.ATTRIBUTE,
                             "java.naming.ldap.factory.socket",
                             LdapConnections.class.getName(),
                             "com.sun.jndi.ldap.connect.timeout",

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingEnumeration;
@@ -22,6 +23,8 @@ import javax.naming.OperationNotSupportedException;
 import javax.naming.PartialResultException;
 import javax.naming.SizeLimitExceededException;
 import javax.naming.directory.Attribute;
+import javax.naming.directory.Attributes;
+import javax.naming.directory.BasicAttributes;
 import javax.naming.directory.InvalidAttributeValueException;
 import javax.naming.directory.InvalidSearchFilterException;
 import javax.naming.directory.SearchControls;
@@ -37,6 +40,10 @@ public final class LdapDirectory implements Directory {
     private static final Logger LOG = LoggerFactory.getLogger(LdapDirectory.class);
     private static final String UNKNOWN_USER = "akkord-no-such-user";
     private static final String DN = "dn";
+    private static final String PRIMARY_GROUP = "primaryGroupID";
+
+    /** Active Directory's matching rule by which a filter follows groups within groups. */
+    private static final String IN_CHAIN = ":1.2.840.113556.1.4.1941:";
 
     private final LdapSettings settings;
     private final String bindPassword;
@@ -46,7 +53,7 @@ public final class LdapDirectory implements Directory {
     private final Queue<LdapContext> idle = new ConcurrentLinkedQueue<>();
 
     /** @param names the values of the requested attribute, sorted */
-    private record Found(String dn, List<String> names) {}
+    private record Found(String dn, List<String> names, Attributes attributes) {}
 
     public LdapDirectory(LdapSettings settings, String bindPassword, LdapConnections connections) {
         if (settings.bindDn().isEmpty() != bindPassword.isEmpty())
@@ -69,7 +76,7 @@ public final class LdapDirectory implements Directory {
             tried = "user-base or user-filter";
             findUser(settings.userFilter(), UNKNOWN_USER);
             tried = "group-base or group-filter";
-            entry(new Found(unknownDn(), List.of(UNKNOWN_USER)));
+            entry(new Found(unknownDn(), List.of(UNKNOWN_USER), new BasicAttributes()));
         } catch (NamingException failed) {
             if (Throwables.getCausalChain(failed).stream().anyMatch(CertificateException.class::isInstance))
                 throw new IllegalArgumentException(
@@ -109,14 +116,17 @@ public final class LdapDirectory implements Directory {
         return () -> find(settings.userFilter(), user);
     }
 
-    /** Keeps the other conditions of the user filter, such as that the account is not disabled. */
+    /**
+     * Keeps the other conditions of the user filter, such as that the account is not disabled. Case is ignored, because a Kerberos
+     * ticket of Active Directory has the name as its user typed it.
+     */
     @Override
     public Optional<Directory.Entry> lookUp(String name) throws IOException {
         return find(
                         "(&(" + settings.userAttribute() + "={0})"
                                 + settings.userFilter().replace("{0}", "*") + ")",
                         name)
-                .filter(entry -> entry.name().equals(name));
+                .filter(entry -> entry.name().equalsIgnoreCase(name));
     }
 
     private Optional<Directory.Entry> find(String filter, String user) throws IOException {
@@ -155,15 +165,7 @@ public final class LdapDirectory implements Directory {
     /** Takes the name from the entry, because directories ignore case and ACLs do not. */
     private Directory.Entry entry(Found user) throws NamingException {
         String name = user.names().get(0);
-        List<Found> groups = settings.groupFilter().isEmpty()
-                ? List.of()
-                : search(
-                        settings.groupBase(),
-                        settings.groupFilter(),
-                        settings.groupAttribute(),
-                        UserGroups.COUNT_MAX,
-                        user.dn(),
-                        name);
+        List<Found> groups = settings.groupFilter().isEmpty() ? List.of() : groupsOf(user, name);
         String source = UserSource.LDAP.word();
         return new Directory.Entry(
                 name,
@@ -176,12 +178,48 @@ public final class LdapDirectory implements Directory {
                                         .toList()));
     }
 
+    /** Returns null if the list is incomplete. */
+    private @Nullable List<Found> groupsOf(Found user, String name) throws NamingException {
+        List<Found> listed = searchGroups(settings.groupFilter(), user.dn(), name);
+        List<Found> primary = primaryGroupsOf(user, name);
+        return listed == null || primary == null
+                ? null
+                : Stream.concat(listed.stream(), primary.stream()).toList();
+    }
+
+    /**
+     * Returns the user's primary group in Active Directory, which does not list the user as a member, and the groups that contain it
+     * if the group filter follows nested groups. Returns null if the list is incomplete.
+     */
+    private @Nullable List<Found> primaryGroupsOf(Found user, String name) throws NamingException {
+        List<String> numbers = values(user.attributes().get(PRIMARY_GROUP));
+        if (numbers.isEmpty()) return List.of();
+        Attribute userId = user.attributes().get(SecurityIds.ATTRIBUTE);
+        Optional<byte[]> groupId = userId != null && userId.get() instanceof byte[] bytes
+                ? SecurityIds.inDomainOf(bytes, numbers.get(0))
+                : Optional.empty();
+        if (groupId.isEmpty()) return null;
+        List<Found> primary = searchGroups("(" + SecurityIds.ATTRIBUTE + "={0})", (Object) groupId.get());
+        if (primary == null || primary.isEmpty() || !settings.groupFilter().contains(IN_CHAIN)) return primary;
+        List<Found> containing =
+                searchGroups(settings.groupFilter(), primary.get(0).dn(), name);
+        return containing == null
+                ? null
+                : Stream.concat(primary.stream(), containing.stream()).toList();
+    }
+
+    private @Nullable List<Found> searchGroups(String filter, Object... arguments) throws NamingException {
+        return search(settings.groupBase(), filter, settings.groupAttribute(), UserGroups.COUNT_MAX, arguments);
+    }
+
     /** Returns null if the result is incomplete: there are too many entries, or one lacks the attribute. */
     @SuppressWarnings("BanJNDI") // returns no objects
     private @Nullable List<Found> search(
             LdapName base, String filter, String attribute, int countMax, Object... arguments) throws NamingException {
+        // A server ignores the attributes that it does not know.
+        String[] attributes = {attribute, PRIMARY_GROUP, SecurityIds.ATTRIBUTE};
         SearchControls controls =
-                new SearchControls(SearchControls.SUBTREE_SCOPE, countMax, 0, new String[] {attribute}, false, false);
+                new SearchControls(SearchControls.SUBTREE_SCOPE, countMax, 0, attributes, false, false);
         for (LdapContext reused = idle.poll(); ; reused = null) {
             LdapContext context = reused != null ? reused : connections.open(settings.bindDn(), bindPassword);
             try {
@@ -207,7 +245,7 @@ public final class LdapDirectory implements Directory {
                         ? List.of(dn)
                         : values(result.getAttributes().get(attribute));
                 if (names.isEmpty()) return null;
-                found.add(new Found(dn, names));
+                found.add(new Found(dn, names, result.getAttributes()));
             }
             return found;
         } catch (SizeLimitExceededException tooMany) {

@@ -76,7 +76,7 @@ final class IdentityReader {
         url("oidc.issuer");
         OpenIdProvider provider = new OpenIdProvider(
                 own.getConfig("oidc"),
-                secret("oidc.client-secret"),
+                key -> secret("oidc." + key),
                 groupsClaim(),
                 http("oidc"),
                 ListenerConfig.of(broker),

@@ -205,7 +205,7 @@ public final class SecurityService implements Security {
     @Override
     public CompletionStage<SignOnTokens> finishSignOn(FinishSignOnRequest in) {
         if (in.hasRefreshToken())
-            return security.signOn(provider -> provider.refresh(in.getRefreshToken()))
+            return security.signOn(provider -> provider.refreshOnDevice(in.getRefreshToken()))
                     .thenApply(SecurityService::tokens);
         return security.signOn(provider -> provider.poll(in.getDeviceCode()))
                 .thenApply(poll -> poll.tokens() == null
