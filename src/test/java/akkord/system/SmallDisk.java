@@ -29,7 +29,8 @@ final class SmallDisk implements AutoCloseable {
         } catch (IOException unexpected) {
             throw new UncheckedIOException(unexpected);
         }
-        boolean mounted = run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", folder.toString());
+        boolean mounted =
+                run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m,mode=700", "tmpfs", folder.toString());
         if (!mounted) System.out.println("skipped: mounting a small file system needs root");
         Assumptions.assumeTrue(mounted, "mounting a small file system needs root");
         return new SmallDisk(folder);

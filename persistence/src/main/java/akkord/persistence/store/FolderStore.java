@@ -2,6 +2,7 @@ package akkord.persistence.store;
 
 import akkord.persistence.log.file.Force;
 import akkord.persistence.log.file.LogFiles;
+import akkord.protocol.config.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Objects as files below a folder that all nodes share. The folder must exist, so that a file system that is not mounted is
  * noticed. An object is written under a temporary name, forced and renamed. A listing shows temporary files, so that those that a
- * crash has left can be deleted.
+ * crash has left can be deleted. The folders of the objects are private to the node's user.
  */
 public final class FolderStore implements ObjectStore {
 
@@ -96,6 +97,7 @@ public final class FolderStore implements ObjectStore {
     private Path write(Path path, InputStream in, @Nullable Integer expectedCrc) throws IOException {
         Path partial = path.resolveSibling(path.getFileName() + PARTIAL);
         createBelowRoot(LogFiles.parent(path));
+        restrictTopFolder(path);
         try (FileChannel file = FileChannel.open(
                 partial, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             CRC32C crc = new CRC32C();
@@ -118,12 +120,19 @@ public final class FolderStore implements ObjectStore {
         return path;
     }
 
+    /** Makes the first folder of an object's key private, if it was created with wider rights. The root and the prefix may be shared. */
+    private void restrictTopFolder(Path object) throws IOException {
+        Path base = root.resolve(prefix.substring(0, prefix.lastIndexOf('/') + 1));
+        Path key = base.relativize(object);
+        if (key.getNameCount() > 1) PrivateFiles.restrict(base.resolve(key.getName(0)));
+    }
+
     /** Never creates the root: if it has vanished during this write, later uploads would go into a new local folder. */
     private void createBelowRoot(Path folder) throws IOException {
         if (folder.equals(root) || Files.isDirectory(folder)) return;
         createBelowRoot(LogFiles.parent(folder));
         try {
-            Files.createDirectory(folder);
+            PrivateFiles.createFolder(folder);
         } catch (FileAlreadyExistsException byAnotherWriter) {
             if (!Files.isDirectory(folder)) throw byAnotherWriter;
         }

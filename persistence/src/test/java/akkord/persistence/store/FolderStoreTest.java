@@ -7,7 +7,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class FolderStoreTest {
@@ -36,6 +40,27 @@ class FolderStoreTest {
         assertThatThrownBy(() -> new FolderStore(root, "").put("cluster/topic/object", deletingTheRoot))
                 .isInstanceOf(StoreException.class);
         assertThat(root).doesNotExist();
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void newFoldersAndThoseOfEarlierReleasesArePrivateButTheSharedPrefixIsLeftAlone(@TempDir Path root)
+            throws IOException {
+        for (String folder : List.of("shared", "shared/old"))
+            Files.setPosixFilePermissions(
+                    Files.createDirectory(root.resolve(folder)), PosixFilePermissions.fromString("rwxr-xr-x"));
+        FolderStore store = new FolderStore(root, "shared/");
+
+        store.put("old/claims/1", Content.of(new byte[1]));
+        store.put("new/claims/1", Content.of(new byte[1]));
+
+        assertThat(rights(root.resolve("shared/old"))).isEqualTo("rwx------");
+        assertThat(rights(root.resolve("shared/new"))).isEqualTo("rwx------");
+        assertThat(rights(root.resolve("shared"))).isEqualTo("rwxr-xr-x");
+    }
+
+    private static String rights(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package akkord.sharding.data;
 
+import akkord.protocol.config.PrivateFiles;
 import akkord.protocol.metadata.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ public final class DataFolder implements AutoCloseable {
     public static DataFolder open(Path path, int nodeId) {
         FolderLock lock = null;
         try {
-            Files.createDirectories(path);
+            PrivateFiles.createFolders(path);
             lock = lock(path);
             Identity identity = Identity.read(path);
             if (identity == null || isUnused(path, identity)) {
@@ -134,12 +135,14 @@ public final class DataFolder implements AutoCloseable {
         close(lock);
     }
 
+    /** Makes the folder private to this user, and locks it. */
     static FolderLock lock(Path path) throws IOException {
         // the log.dirs of a server.properties; Kafka would take our folders there for partitions
         if (Files.exists(path.resolve("meta.properties")) && Identity.read(path) == null)
             throw new DataFolderException(
                     "the data folder " + path + " holds the data of Apache Kafka, which Akkord does not read:"
                             + " name empty folders in log.dirs, and copy the topics with MirrorMaker");
+        PrivateFiles.restrict(path);
         FolderLock lock = FolderLock.take(path);
         if (lock != null) return lock;
         OptionalLong holder = FolderLock.holder(path);

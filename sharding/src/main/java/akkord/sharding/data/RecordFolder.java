@@ -1,8 +1,8 @@
 package akkord.sharding.data;
 
+import akkord.protocol.config.PrivateFiles;
 import akkord.protocol.domain.TopicId;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ public final class RecordFolder implements AutoCloseable {
     static RecordFolder open(DataFolder own, Path path, int nodeId, @Nullable String knownId) {
         FolderLock lock = null;
         try {
-            if (knownId == null) Files.createDirectories(path);
+            if (knownId == null) PrivateFiles.createFolders(path);
             else if (Identity.read(path) == null)
                 return new RecordFolder(path, knownId, null, null, "it is empty or not there: is its disk mounted?");
             lock = DataFolder.lock(path);

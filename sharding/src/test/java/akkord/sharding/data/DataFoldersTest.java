@@ -7,9 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataFoldersTest {
@@ -46,6 +49,32 @@ class DataFoldersTest {
         try (DataFolders folders = open(elsewhere)) {
             assertThat(folders.further().get(0).id()).isEqualTo(id);
         }
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void newFoldersAndThoseOfEarlierReleasesArePrivate() throws IOException {
+        for (int starts = 0; starts < 2; starts++) {
+            try (DataFolders folders = open(disk)) {
+                folders.joined("alpha");
+            }
+            for (Path folder : List.of(own, disk)) {
+                assertThat(Files.getPosixFilePermissions(folder))
+                        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+                Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+            }
+        }
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void aFolderThatAllUsersShareIsRefusedAndKeepsItsRights() throws IOException {
+        Files.setAttribute(Files.createDirectory(own), "unix:mode", 01777);
+
+        assertRefused(this::open, "name a new folder inside it");
+
+        assertThat(Files.getPosixFilePermissions(own)).isEqualTo(PosixFilePermissions.fromString("rwxrwxrwx"));
+        assertThat(own).isEmptyDirectory();
     }
 
     @Test

@@ -2,6 +2,7 @@ package akkord.sharding.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.config.PrivateFiles;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupPartition;
@@ -19,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -62,12 +62,11 @@ public final class BackupFolder implements BackupFiles {
     }
 
     /**
-     * Creates the folder; fails for the second of two backups into the same one. Only the owner may read the records.
+     * Creates the folder; fails for the second of two backups into the same one. Only the owner may read the backup.
      */
     void create() throws IOException {
         try {
-            Path records = Files.createDirectory(Files.createDirectories(path).resolve(RECORDS));
-            if (isPosix()) Files.setPosixFilePermissions(records, PosixFilePermissions.fromString("rwx------"));
+            PrivateFiles.createFolder(PrivateFiles.createFolders(path).resolve(RECORDS));
         } catch (IOException failed) {
             throw new BackupException("Nothing can be written to " + path + " (" + failed + ").", failed);
         }
@@ -128,7 +127,8 @@ public final class BackupFolder implements BackupFiles {
     void finish(BackupContents contents) throws IOException {
         forceNames(path.resolve(RECORDS));
         String text = format(contents) + TextFormat.printer().printToString(contents);
-        Path partial = Files.writeString(path.resolve(MANIFEST + ".partial"), text + checksumLine(text));
+        Path partial = Files.writeString(
+                PrivateFiles.createFile(path.resolve(MANIFEST + ".partial")), text + checksumLine(text));
         try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
             file.force(true);
         }
