@@ -13,11 +13,9 @@ import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.DeclaredListeners;
 import akkord.protocol.config.SecurityProtocol;
 import akkord.protocol.config.TextFile;
-import akkord.protocol.door.kafka.connection.ListenerPort;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.net.ListenerUrl;
 import akkord.protocol.security.authentication.ClusterSecret;
-import akkord.protocol.security.authentication.Nonces;
 import akkord.protocol.security.listener.CertificateRenewal;
 import akkord.protocol.security.listener.NodeSecurity;
 import akkord.sharding.node.NodeStop.Step;
@@ -26,12 +24,10 @@ import akkord.sharding.settings.SettingsException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,8 +57,8 @@ final class PortSecurity {
             Clock clock) {
         try {
             Optional<ClusterSecret> secret = givenSecret(effective)
-                    .or(() -> drawnSecret(broker, isAlone))
-                    .map(text -> ClusterSecret.of(text, clock));
+                    .map(text -> ClusterSecret.of(text, clock))
+                    .or(() -> drawnSecret(broker, isAlone, clock));
             String[] optional = settings.optionalPorts().values().stream()
                     .flatMap(List::stream)
                     .map(ListenerUrl::name)
@@ -98,7 +94,7 @@ final class PortSecurity {
      * Generates a random secret for a single secured node. The cluster port grants full access, so it must never be
      * more open than the client ports.
      */
-    private static Optional<String> drawnSecret(BrokerSettings broker, boolean isAlone) {
+    private static Optional<ClusterSecret> drawnSecret(BrokerSettings broker, boolean isAlone, Clock clock) {
         DeclaredListeners declared = new DeclaredListeners(broker::text);
         boolean isOpen = declared.protocol(declared.interBroker()) == SecurityProtocol.PLAINTEXT
                 && declared.protocol(DeclaredListeners.GRPC) == SecurityProtocol.PLAINTEXT
@@ -109,34 +105,7 @@ final class PortSecurity {
                     + " `openssl rand -hex 32 > cluster.secret`, and name that file in " + SECRET_FILE
                     + " on every node");
         LOG.info("no other node can join this one until both are given the same {}", SECRET_FILE);
-        return Optional.of(Nonces.next());
-    }
-
-    /** A warning about the ports that other machines can reach without authentication; empty if there are none. */
-    static Optional<String> warning(NodeSecurity security, KafkaListeners listeners, Addresses addresses) {
-        List<String> open = new ArrayList<>();
-        for (ListenerPort port : listeners.ports())
-            if (isExposed(port.address()) && !port.security().authenticates())
-                open.add("the listener " + port.security().name() + " ("
-                        + port.address().getPort() + ")");
-        if (isExposed(listeners.ports().get(0).address())) {
-            if (!security.grpc().authenticates()) open.add("the gRPC port (" + addresses.grpcPort() + ")");
-            if (security.secret().isEmpty())
-                open.add("the cluster port (" + addresses.clusterPort() + ", which " + SECRET_FILE + " closes)");
-        }
-        addresses.optionalPorts().forEach((protocol, urls) -> {
-            for (ListenerUrl url : urls)
-                if (isExposed(new InetSocketAddress(url.host(), 0))
-                        && !security.named(url.name()).authenticates())
-                    open.add(protocol.portName() + " (" + url.port() + ")");
-        });
-        if (open.isEmpty()) return Optional.empty();
-        return Optional.of("any client that can reach this machine can connect without authentication at "
-                + String.join(", ", open) + ": see docs/guides/security.md");
-    }
-
-    private static boolean isExposed(InetSocketAddress address) {
-        return !address.getAddress().isLoopbackAddress();
+        return Optional.of(ClusterSecret.temporary(clock));
     }
 
     /** With a secret, all that Akka sends among nodes goes by mutual TLS: membership, the journal, the controller, groups, pulses. */

@@ -26,10 +26,12 @@ public final class ClusterSecret {
     private static final Pattern TOKEN = Pattern.compile("(\\d{1,15})\\.(\\p{XDigit}+)");
 
     private final List<String> secrets;
+    private final boolean isTemporary;
     private final Clock clock;
 
-    private ClusterSecret(List<String> secrets, Clock clock) {
+    private ClusterSecret(List<String> secrets, boolean isTemporary, Clock clock) {
         this.secrets = secrets;
+        this.isTemporary = isTemporary;
         this.clock = clock;
     }
 
@@ -43,7 +45,17 @@ public final class ClusterSecret {
         if (secrets.isEmpty() || secrets.stream().anyMatch(secret -> secret.length() < CHARS_MIN))
             throw new IllegalArgumentException("the cluster's secret must have at least " + CHARS_MIN
                     + " characters that nobody can guess: make one with `openssl rand -hex 32`");
-        return new ClusterSecret(secrets, clock);
+        return new ClusterSecret(secrets, false, clock);
+    }
+
+    /** A random secret for a single node, which is forgotten when the node stops. */
+    public static ClusterSecret temporary(Clock clock) {
+        return new ClusterSecret(List.of(Nonces.next()), true, clock);
+    }
+
+    /** Whether the secret is forgotten when the node stops, so that nothing stored may be encrypted with it. */
+    public boolean isTemporary() {
+        return isTemporary;
     }
 
     /** 32 bytes of each secret, for the keys of the cluster port. */

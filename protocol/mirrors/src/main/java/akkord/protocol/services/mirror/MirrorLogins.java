@@ -24,7 +24,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encrypts a mirror's client properties for the journal with AES-GCM, under a key from the cluster's secret. Without a secret the key comes
- * from the cluster's id, which hides a password from a casual reader and from nobody else. Any thread.
+ * from the cluster's id, so only the data folder's rights protect a password. Any thread.
  */
 public final class MirrorLogins {
 
@@ -42,7 +42,9 @@ public final class MirrorLogins {
     private final List<byte[]> secretKeys;
 
     public MirrorLogins(Optional<ClusterSecret> secret) {
-        secretKeys = secret.map(known -> known.keys(PURPOSE)).orElse(List.of());
+        secretKeys = secret.filter(known -> !known.isTemporary())
+                .map(known -> known.keys(PURPOSE))
+                .orElse(List.of());
     }
 
     /**

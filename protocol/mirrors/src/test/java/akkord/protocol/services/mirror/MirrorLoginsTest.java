@@ -43,6 +43,14 @@ class MirrorLoginsTest {
     }
 
     @Test
+    void aLoginOutlivesTheRestartOfANodeWithATemporarySecret() {
+        MirrorLogins before = new MirrorLogins(Optional.of(ClusterSecret.temporary(Clock.systemUTC())));
+        MirrorLogins after = new MirrorLogins(Optional.of(ClusterSecret.temporary(Clock.systemUTC())));
+
+        assertThat(after.decrypted(before.encrypted(PLAIN, CLUSTER), CLUSTER)).contains(PLAIN);
+    }
+
+    @Test
     void aLoginCannotBeReadForAnotherAddress() {
         Source moved =
                 new Source("elsewhere:9092", with(OLD).encrypted(PLAIN, CLUSTER).properties());
