@@ -58,7 +58,8 @@ final class SecurityOptions {
     @Option(
             names = "--password-file",
             paramLabel = "FILE",
-            description = "Has the user's password (default: $AKKORD_PASSWORD is the password, or it is asked for).")
+            description =
+                    "Has the user's password (default: $AKKORD_PASSWORD is the password, or $AKKORD_PASSWORD_FILE has it, or it is asked for).")
     private @Nullable Path passwordFile;
 
     @Option(
@@ -123,6 +124,8 @@ final class SecurityOptions {
         if (passwordFile != null) return firstLine(passwordFile);
         String given = System.getenv("AKKORD_PASSWORD");
         if (given != null) return given;
+        String file = System.getenv("AKKORD_PASSWORD_FILE");
+        if (file != null) return firstLine(Path.of(file));
         Console console = System.console();
         char[] typed = console == null ? null : console.readPassword("Password of %s: ", name);
         if (typed == null)

@@ -1,5 +1,6 @@
 package akkord.sharding.cli.security;
 
+import akkord.protocol.config.PrivateFiles;
 import akkord.protocol.config.TextFile;
 import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.RemoveUserRequest;
@@ -7,14 +8,20 @@ import akkord.protocol.grpc.v1.SecurityMethods;
 import akkord.protocol.grpc.v1.SetUserRequest;
 import akkord.protocol.grpc.v1.SetUserResponse;
 import akkord.protocol.grpc.v1.UserSummary;
+import akkord.protocol.security.authentication.Nonces;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.cli.output.Table;
 import java.io.Console;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code akkord user}. */
@@ -29,16 +36,44 @@ public final class UserCommand {
             name = "add",
             description =
                     "Add a user, or give one a new password. The password is asked for, or is the first line of standard input.",
-            footer = {"", "Example:", "  akkord user add alice < alice.password"})
-    void add(@Mixin NodeCall node, @Parameters(paramLabel = "USER", description = "The user's name.") String name)
+            footer = {
+                "",
+                "Examples:",
+                "  akkord user add alice < alice.password",
+                "  akkord user add alice --generate-password alice.password --role owner:orders"
+            })
+    void add(
+            @Mixin NodeCall node,
+            @Parameters(paramLabel = "USER", description = "The user's name.") String name,
+            @Option(
+                            names = "--generate-password",
+                            paramLabel = "FILE",
+                            description =
+                                    "Generate the password, and write it to this new file, which only you can read.")
+                    @Nullable
+                    Path file,
+            @Option(
+                            names = "--role",
+                            paramLabel = "ROLE",
+                            description = "Also grant this role, as 'akkord role grant' does; may be repeated.")
+                    @Nullable
+                    List<String> roles)
             throws InterruptedException, IOException {
-        SetUserResponse answer = node.ask(
-                SecurityMethods.SET_USER,
-                SetUserRequest.newBuilder()
-                        .setName(name)
-                        .setPassword(newPassword(name))
-                        .build());
-        node.say(answer, (answer.getExisted() ? "Changed the password of user " : "Added user ") + name + ".");
+        String password = file == null ? newPassword(name) : generatePassword(file);
+        try {
+            SetUserResponse answer = node.ask(
+                    SecurityMethods.SET_USER,
+                    SetUserRequest.newBuilder()
+                            .setName(name)
+                            .setPassword(password)
+                            .build());
+            node.say(answer, (answer.getExisted() ? "Changed the password of user " : "Added user ") + name + ".");
+        } catch (RuntimeException failed) {
+            // Without the file, the same command can be run again.
+            if (file != null) Files.delete(file);
+            throw failed;
+        }
+        if (roles != null) for (String role : roles) new RoleCommand().grant(node, role, List.of(name));
     }
 
     @Command(
@@ -64,6 +99,18 @@ public final class UserCommand {
                         SecurityMethods.REMOVE_USER,
                         RemoveUserRequest.newBuilder().setName(name).build()),
                 "Removed user " + name + ".");
+    }
+
+    private static String generatePassword(Path file) {
+        String password = Nonces.next().substring(0, 32);
+        try {
+            Files.writeString(PrivateFiles.createFile(file), password + "\n");
+            return password;
+        } catch (FileAlreadyExistsException present) {
+            throw new CommandFailedException(file + " exists already: name a new file for the password.");
+        } catch (IOException failed) {
+            throw new CommandFailedException("Cannot write the password to " + file + " (" + failed + ").");
+        }
     }
 
     private static String newPassword(String name) throws IOException {
