@@ -28,6 +28,10 @@ cluster_command() { # akkord|kafka, node -> the words of the command, one a line
     all="${HOSTS[1]}:${OTHER_PORTS[0]},${HOSTS[2]}:${OTHER_PORTS[1]},${HOSTS[3]}:${OTHER_PORTS[2]}"
     printf '%s\n' "$HOME_OF_AKKORD/bin/akkord" start --node-id "$2" --data "${THREE_DATA:-$WORK/data}/$2" --host "${HOSTS[$2]}" \
       --kafka-port "${KAFKA_PORTS[$2]}" --cluster-port "${OTHER_PORTS[$2 - 1]}" --grpc-port "${OTHER_PORTS[$2 + 2]}" --join "$all"
+    # In a namespace the address is beyond loopback. The builds that do not know the flag do not need it.
+    if [ "${#NAMESPACES[@]}" -gt 0 ] && grep -q trusted-network "$HOME_OF_AKKORD/docs/reference/settings.md" 2>/dev/null; then
+      echo --trusted-network
+    fi
   else
     printf '%s\n' "$JAVA" -Xmx1G -Xms1G -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 \
       -XX:+ExplicitGCInvokesConcurrent -Djava.awt.headless=true -cp "$BENCH/target/lib/*" kafka.Kafka "$WORK/kafka-$2.properties"

@@ -154,6 +154,8 @@ public final class RunningNode implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of("start", "--node-id", "" + nodeId, "--data", "" + data));
         arguments.addAll(List.of("--host", host, "--grpc-port", "" + grpcPort));
         arguments.addAll(List.of("--kafka-port", "" + kafkaPort, "--cluster-port", "" + clusterPort));
+        // An address on a Lan is beyond loopback.
+        if (!within.isEmpty()) arguments.add("--trusted-network");
         arguments.addAll(options);
         return arguments;
     }

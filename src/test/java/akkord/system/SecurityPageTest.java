@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of docs/guides/security.md, as they stand there. Only the ports are others, since the default ones may be taken. */
+/** The commands of docs/guides/security.md, as they stand there. Only the ports are others, since the default ones may be taken, and `local` starts three nodes in place of one. */
 @Tag("faults")
 class SecurityPageTest {
     private static final Pattern COMMAND = Pattern.compile("```sh\n(.*?)\n```", Pattern.DOTALL);
@@ -42,7 +43,8 @@ class SecurityPageTest {
                 Akkord.home().resolve("bin/akkord"));
 
         Process cluster = shell("exec %s --kafka-port %d --grpc-port %d --cluster-port %d"
-                        .formatted(commands.get(0), ports, ports + NODES, ports + 2 * NODES))
+                        .formatted(
+                                commands.get(0).replace(" start ", " local "), ports, ports + NODES, ports + 2 * NODES))
                 .redirectErrorStream(true)
                 .start();
         try (BufferedReader output = cluster.inputReader()) {
@@ -51,6 +53,9 @@ class SecurityPageTest {
                     output.lines().peek(seen::add).anyMatch(line -> line.startsWith("akkord: the cluster is ready"));
             assertThat(ready).as("%s", seen).isTrue();
             assertThat(run(commands.subList(1, 3)).succeeded().out()).endsWith("one espresso\n");
+            assertThat(Files.getPosixFilePermissions(folder.resolve("secure/alice.password")))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            run(commands.subList(1, 2)).refused("exists already");
             passOn();
             Properties kafka = new Properties();
             kafka.load(new StringReader(secret("client.properties")));

@@ -1,5 +1,6 @@
 package akkord.sharding;
 
+import akkord.protocol.config.PrivateFiles;
 import akkord.sharding.cli.CommandFailedException;
 import akkord.sharding.data.FolderLock;
 import java.io.IOException;
@@ -109,9 +110,10 @@ public final class LocalCommand implements Callable<Integer> {
         PrintWriter out = self.commandLine().getOut();
         if (secure != null) {
             if (config != null) throw new ParameterException(self.commandLine(), SecureFolder.NOT_WITH_CONFIG);
-            SecureFolder files = new SecureFolder(secure, List.of("127.0.0.1"), kafkaPort, grpcPort);
-            out.println("akkord: " + files.prepare());
-            config = files.config();
+            SecureFolder files = new SecureFolder(secure);
+            if (!files.exists())
+                out.println("akkord: " + files.generate(List.of("127.0.0.1"), kafkaPort, grpcPort, ""));
+            out.println("akkord: " + files.instructions());
         }
         Path folder = data.toAbsolutePath().normalize();
         try (FolderLock lock = take(folder)) {
@@ -126,7 +128,7 @@ public final class LocalCommand implements Callable<Integer> {
     }
 
     private FolderLock take(Path folder) throws IOException {
-        Files.createDirectories(folder);
+        PrivateFiles.createFolders(folder);
         try (Stream<Path> entries = Files.list(folder)) {
             long there = entries.filter(
                             entry -> String.valueOf(entry.getFileName()).matches("node-\\d+"))
@@ -167,6 +169,7 @@ public final class LocalCommand implements Callable<Integer> {
         command.addAll(protocols.flags(number - 1));
         if (config != null)
             command.addAll(List.of("--config", config.toAbsolutePath().toString()));
+        if (secure != null) command.add("--secure=" + secure.toAbsolutePath());
         if (number > 1) command.addAll(List.of("--join", "127.0.0.1:" + clusterPort));
         command.add("-D" + REPLICAS + "=" + Math.min(nodes, REPLICAS_MAX));
         // the user's settings come later, so they override the default

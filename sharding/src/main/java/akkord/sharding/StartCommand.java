@@ -6,6 +6,7 @@ import akkord.sharding.data.DataFolder;
 import akkord.sharding.data.DataFolderException;
 import akkord.sharding.node.LastingNode;
 import akkord.sharding.node.LogLevels;
+import akkord.sharding.node.Node;
 import akkord.sharding.node.StartFailedException;
 import akkord.sharding.settings.ConfigLayers;
 import akkord.sharding.settings.NodeSettings;
@@ -13,6 +14,7 @@ import akkord.sharding.settings.SettingOverride;
 import akkord.sharding.settings.SettingsException;
 import akkord.sharding.settings.SettingsReader;
 import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +38,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  akkord start",
-            "  akkord start --data /var/lib/akkord --host 10.0.0.7 -Dbroker.num.partitions=6",
+            "  akkord start --secure --data /var/lib/akkord --host 10.0.0.7 -Dbroker.num.partitions=6",
             "  akkord start --data /disk1/akkord --data /disk2/akkord"
         })
 public final class StartCommand implements Callable<Integer> {
@@ -90,6 +92,12 @@ public final class StartCommand implements Callable<Integer> {
     private @Nullable Path secure;
 
     @Option(
+            names = "--trusted-network",
+            description =
+                    "Listen beyond this machine without logins or a cluster secret. Everybody on the network may then read and delete everything.")
+    private boolean trustedNetwork;
+
+    @Option(
             names = "-D",
             paramLabel = "KEY=VALUE",
             mapFallbackValue = "",
@@ -100,7 +108,9 @@ public final class StartCommand implements Callable<Integer> {
     public Integer call() {
         StopBySignal stop = StopBySignal.install();
         try {
-            ConfigLayers layers = ConfigLayers.load(file(), overrides(), System.getProperties());
+            ConfigLayers layers = secure == null
+                    ? layers(config != null ? config : usualFile())
+                    : securedLayers(new SecureFolder(secure));
             layers.remarks().forEach(remark -> System.err.println("akkord: " + remark));
             NodeSettings settings = SettingsReader.read(layers);
             BrokerSettings broker = SettingsReader.broker(layers);
@@ -109,6 +119,7 @@ public final class StartCommand implements Callable<Integer> {
             DataFolder.checkNotLeftBehind(Path.of(layers.folderWithoutLogDirs()), settings.dataFolder());
             LastingNode node = LastingNode.start(settings, broker, layers.effective(), System.out::println);
             stop.running(node);
+            if (secure != null) updateClientFiles(new SecureFolder(secure).clients(), settings, node.node());
             System.out.println(node.readyLine(sinceStart()));
             return RUNNING;
         } catch (SettingsException e) {
@@ -127,18 +138,50 @@ public final class StartCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private @Nullable Path file() {
-        if (secure == null) return config != null ? config : usualFile();
+    private ConfigLayers layers(@Nullable Path file) {
+        return ConfigLayers.load(file, overrides(), System.getProperties());
+    }
+
+    /** Puts the folder's settings over the usual ones, after generating the folder if it is missing. */
+    private ConfigLayers securedLayers(SecureFolder files) {
         if (config != null) throw new SettingsException(SecureFolder.NOT_WITH_CONFIG);
-        NodeSettings open = SettingsReader.read(ConfigLayers.load(usualFile(), overrides(), System.getProperties()));
-        SecureFolder files =
-                new SecureFolder(secure, List.of(open.advertisedHost()), open.kafkaPort(), open.grpcPort());
-        System.err.println("akkord: " + files.prepare());
-        return files.config();
+        Path usual = usualFile();
+        if (!files.exists()) {
+            NodeSettings open = SettingsReader.read(layers(usual));
+            if (!open.join().isEmpty())
+                throw new SettingsException("there is no " + files.config() + ", and a node with a new secret could not"
+                        + " join the others: run `akkord secure --hosts ...` once, and copy its folder `node` to each"
+                        + " machine");
+            System.err.println(
+                    "akkord: " + files.generate(List.of(open.advertisedHost()), open.kafkaPort(), open.grpcPort(), ""));
+        }
+        System.err.println("akkord: " + files.instructions());
+        return ConfigLayers.loadFiles(
+                usual == null ? List.of(files.config()) : List.of(files.config(), usual),
+                overrides(),
+                System.getProperties());
+    }
+
+    /** Writes the ports that the node has opened. Of several nodes on one machine, which share the files, only the first does so. */
+    private static void updateClientFiles(ClientFiles files, NodeSettings settings, @Nullable Node node) {
+        if (node == null || joinsANodeOnItsHost(settings)) return;
+        try {
+            files.setPorts(settings.advertisedHost(), node.kafkaPort(), node.grpcPort());
+        } catch (IOException failed) {
+            System.err.println("akkord: cannot write this node's ports into the clients' settings in " + files.folder()
+                    + ": " + failed);
+        }
+    }
+
+    private static boolean joinsANodeOnItsHost(NodeSettings settings) {
+        return settings.join().stream()
+                .limit(1)
+                .anyMatch(first ->
+                        first.host().equals(settings.advertisedHost()) && first.port() != settings.clusterPort());
     }
 
     /** Returns the settings file of a node that is started without {@code --config}. */
-    static @Nullable Path usualFile() {
+    private static @Nullable Path usualFile() {
         String property = System.getProperty("config.file");
         if (property != null) return Path.of(property);
         String home = System.getProperty("program.home");
@@ -156,6 +199,7 @@ public final class StartCommand implements Callable<Integer> {
         if (!data.isEmpty()) flag(all, "akkord.data-folder", data.get(0), "--data");
         if (data.size() > 1) flag(all, "akkord.data-folders", list(data.subList(1, data.size())), "--data");
         flag(all, "akkord.host", host, "--host");
+        if (trustedNetwork) flag(all, "akkord.trusted-network", "true", "--trusted-network");
         flag(all, "akkord.kafka.port", kafkaPort, "--kafka-port");
         flag(all, "akkord.grpc.port", grpcPort, "--grpc-port");
         flag(all, "akkord.cluster.port", clusterPort, "--cluster-port");

@@ -5,6 +5,7 @@ import akkord.protocol.controller.ControllerAccess;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.Authorizer;
+import akkord.protocol.security.ScramCredential;
 import akkord.protocol.security.User;
 import akkord.protocol.security.admin.SecurityAdmin;
 import com.typesafe.config.Config;
@@ -27,10 +28,12 @@ final class FirstUser {
 
     private final String name;
     private final String password;
+    private final List<ScramCredential> hashes;
 
-    private FirstUser(String name, String password) {
+    private FirstUser(String name, String password, List<ScramCredential> hashes) {
         this.name = name;
         this.password = password;
+        this.hashes = hashes;
     }
 
     /** @throws StartFailedException if only one of name and password is set */
@@ -39,9 +42,19 @@ final class FirstUser {
         String name = block.getString("name");
         String file = block.getString("password-file");
         String password = file.isEmpty() ? block.getString("password") : firstLine(Path.of(file));
-        if (name.isEmpty() != password.isEmpty())
+        List<ScramCredential> hashes = decode(block.getStringList("password-hashes"));
+        if (name.isEmpty() != (password.isEmpty() && hashes.isEmpty()))
             throw new StartFailedException(BLOCK + " needs both a name and a password or password-file, or neither");
-        return new FirstUser(name, password);
+        return new FirstUser(name, password, hashes);
+    }
+
+    private static List<ScramCredential> decode(List<String> hashes) {
+        try {
+            return hashes.stream().map(ScramCredential::decode).toList();
+        } catch (IllegalArgumentException malformed) {
+            throw new StartFailedException(
+                    BLOCK + ".password-hashes cannot be read: " + malformed.getMessage(), malformed);
+        }
     }
 
     private static String firstLine(Path file) {
@@ -60,7 +73,7 @@ final class FirstUser {
         if (name.isEmpty() || !metadata.image().security().users().isEmpty())
             return CompletableFuture.completedFuture(List.of());
         return new SecurityAdmin(controller, metadata, Authorizer.NONE, shownWithin)
-                .createFirstUser(User.withPassword(name, password))
+                .createFirstUser(password.isEmpty() ? new User(name, hashes) : User.withPassword(name, password))
                 .thenAccept(results -> {
                     Refusal why = results.get(0).why();
                     if (why != null) LOG.warn("the first user, {}, was not made: {}", name, why.message());

@@ -63,8 +63,7 @@ public final class LastingNode {
     }
 
     /** Null while the node restarts. */
-    @Nullable
-    Node node() {
+    public @Nullable Node node() {
         return node;
     }
 

@@ -246,7 +246,7 @@ final class NodeStart {
         NodeSecurity security =
                 PortSecurity.read(settings, broker, effective, plan.others().isEmpty(), cache, clock);
         KafkaListeners listeners = KafkaListeners.check(settings, addresses, broker, security);
-        PortSecurity.warning(security, listeners, addresses).ifPresent(LOG::warn);
+        OpenPorts.check(effective, security, listeners, addresses);
         return new Checked(
                 firstUser,
                 data,

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,15 @@ public record ConfigLayers(
      * @throws SettingsException if the file is missing or ill-formed: one sentence with file and line
      */
     public static ConfigLayers load(@Nullable Path file, List<SettingOverride> overrides, Properties system) {
+        return loadFiles(file == null ? List.of() : List.of(file), overrides, system);
+    }
+
+    /**
+     * Like {@link #load}, with several files.
+     *
+     * @param files highest precedence first; {@code ${CONFIG_FOLDER}} in them stands for the folder of the first
+     */
+    public static ConfigLayers loadFiles(List<Path> files, List<SettingOverride> overrides, Properties system) {
         Config defaults = ConfigFactory.parseResources(ConfigLayers.class.getClassLoader(), NODE_DEFAULTS)
                 .withFallback(LibraryDefaults.unresolved());
         Config reference = defaults.resolve();
@@ -48,11 +58,12 @@ public record ConfigLayers(
         Config properties = ConfigFactory.empty();
         for (SettingOverride override : all) properties = with(properties, override, reference);
         List<String> remarks = new ArrayList<>();
-        Config fromFile = file == null ? ConfigFactory.empty() : parse(file, remarks);
+        Config fromFile = ConfigFactory.empty();
+        for (Path file : files) fromFile = fromFile.withFallback(parse(file, remarks));
         try {
             Config everything = properties.withFallback(fromFile).withFallback(defaults);
             Config flags = placed(properties, ConfigFactory.empty(), reference, remarks);
-            Config resolved = fromFile.resolveWith(everything);
+            Config resolved = fromFile.resolveWith(everything.withFallback(variables(files)));
             Config given = InterBrokerAddress.merged(flags, placed(resolved, flags, reference, remarks));
             return new ConfigLayers(
                     given,
@@ -63,6 +74,12 @@ public record ConfigLayers(
         } catch (ConfigException e) {
             throw Secrets.redacted("cannot use the configuration", e);
         }
+    }
+
+    private static Config variables(List<Path> files) {
+        if (files.isEmpty()) return ConfigFactory.empty();
+        Path folder = files.get(0).toAbsolutePath().getParent();
+        return ConfigFactory.parseMap(Map.of("CONFIG_FOLDER", String.valueOf(folder)));
     }
 
     /** Empty if the value is not a string; {@link KeyCheck} reports that. */

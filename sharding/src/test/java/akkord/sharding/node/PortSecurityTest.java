@@ -1,6 +1,7 @@
 package akkord.sharding.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.config.BrokerSettings;
@@ -13,13 +14,13 @@ import akkord.sharding.settings.NodeSettings;
 import akkord.sharding.settings.SettingOverride;
 import akkord.sharding.settings.SettingsException;
 import akkord.sharding.settings.SettingsReader;
+import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 import javax.security.auth.login.Configuration;
@@ -36,39 +37,59 @@ class PortSecurityTest {
     private static final String JAAS_FILE = "java.security.auth.login.config";
     private static final String NAMED = "akkord.advertised-host=localhost";
 
-    private record Ports(NodeSettings settings, NodeSecurity security, KafkaListeners listeners) {
-        Optional<String> warning() {
-            return PortSecurity.warning(
-                    security, listeners, new Addresses(8080, 9192, 25520, settings.optionalPorts()));
+    private static final String SECRET = "akkord.cluster.secret=" + "s".repeat(32);
+
+    private record Ports(NodeSettings settings, Config effective, NodeSecurity security, KafkaListeners listeners) {
+        void check() {
+            OpenPorts.check(effective, security, listeners, new Addresses(8080, 9192, 25520, settings.optionalPorts()));
         }
     }
 
     @Test
     void aNodeThatIsToldNothingIsOnLoopbackAndRegistersNoListeners() {
         Ports ports = read(false);
-        assertThat(ports.warning()).isEmpty();
+        assertThatNoException().isThrownBy(ports::check);
         assertThat(ports.security().secret()).isEmpty();
         assertThat(ports.listeners().registered()).isNull();
     }
 
-    @Test
-    void anotherAddressWithoutAuthenticationIsWarnedOf() {
-        assertThat(read(false, "akkord.host=0.0.0.0", NAMED).warning().orElseThrow())
-                .contains("PLAINTEXT (9192)", "gRPC port (8080)", "cluster port (25520");
-        assertThat(read(true, SASL, NAMED).warning()).isEmpty();
-        assertThat(read(true, SASL, NAMED, "listener.security.protocol.map=GRPC:PLAINTEXT")
-                        .warning()
-                        .orElseThrow())
-                .contains("gRPC")
-                .doesNotContain("cluster port");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            akkord.host=0.0.0.0                                     | the listener PLAINTEXT (9192), the gRPC port (8080)
+            akkord.host=::                                          | the gRPC port (8080)
+            listeners=PLAINTEXT://:9092                             | the listener PLAINTEXT (9192)
+            akkord.mqtt.listeners=PLAINTEXT://0.0.0.0:1883          | (1883)
+            akkord.mqtt.listeners=GRPC+ws://0.0.0.0:8083            | (8083)
+            akkord.amqp.listeners=PLAINTEXT+proxy://0.0.0.0:5672    | (5672)
+            akkord.stomp.listeners=PLAINTEXT://[::]:61613           | (61613)
+            akkord.sql.listeners=PLAINTEXT://192.0.2.1:5432         | (5432)
+            akkord.management.listeners=PLAINTEXT://0.0.0.0:15672   | (15672)
+            """)
+    void aPortBeyondLoopbackWithoutLoginsIsRefusedUnlessTheNetworkIsTrusted(String setting, String port) {
+        assertThatThrownBy(read(false, setting, NAMED, SECRET)::check)
+                .isInstanceOf(SettingsException.class)
+                .hasMessageContainingAll(port, "--secure", "--trusted-network");
+        assertThatNoException().isThrownBy(read(false, setting, NAMED, "akkord.trusted-network=true")::check);
     }
 
     @Test
-    void eachListenerOfAnOptionalProtocolIsWarnedOfByItsOwnRules() {
-        String urls = "PLAINTEXT://0.0.0.0:1883,SASL_PLAINTEXT://0.0.0.0:1884,PLAINTEXT://:1885";
-        assertThat(read(true, "akkord.mqtt.listeners=" + urls).warning().orElseThrow())
-                .contains("MQTT port (1883)")
-                .doesNotContain("1884", "1885");
+    void aNodeWithLoginsStartsBeyondLoopbackOnlyIfEveryPortThereHasThem() {
+        assertThatNoException().isThrownBy(read(true, SASL, NAMED, "akkord.all-protocols=true")::check);
+        assertThatThrownBy(read(true, SASL, NAMED, "listener.security.protocol.map=GRPC:PLAINTEXT")::check)
+                .hasMessageContaining("the gRPC port")
+                .hasMessageNotContaining("the listener");
+        String urls = "PLAINTEXT://:1883,SASL_PLAINTEXT://:1884,PLAINTEXT://127.0.0.1:1885";
+        assertThatThrownBy(read(true, SASL, NAMED, "akkord.mqtt.listeners=" + urls)::check)
+                .hasMessageContaining("MQTT port (1883)")
+                .hasMessageNotContainingAny("1884", "1885");
+    }
+
+    @Test
+    void aPortBeyondLoopbackNeedsAClusterSecretEvenIfTheClusterPortIsOnLoopback() {
+        String devices = "akkord.mqtt.listeners=SASL_PLAINTEXT://0.0.0.0:1883";
+        assertThatThrownBy(read(true, devices)::check)
+                .hasMessageContainingAll("no cluster secret", "--secure", "--trusted-network");
+        assertThatNoException().isThrownBy(read(true, devices, SECRET)::check);
     }
 
     @Test
@@ -158,6 +179,7 @@ class PortSecurityTest {
         BrokerSettings broker = SettingsReader.broker(layers);
         NodeSecurity security =
                 PortSecurity.read(settings, broker, layers.effective(), isAlone, new ImageCache(1), Clock.systemUTC());
-        return new Ports(settings, security, KafkaListeners.check(settings, PORTS, broker, security));
+        return new Ports(
+                settings, layers.effective(), security, KafkaListeners.check(settings, PORTS, broker, security));
     }
 }
