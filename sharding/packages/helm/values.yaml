@@ -13,8 +13,14 @@ controllers: 3
 
 heap: 320m
 jvmOptions: ""
+
+# How many SQL queries a node runs at a time, each in a process of up to 1 GiB.
+sqlQueries: 2
+
+# Memory: 1 GiB for a node with the default heap, and 1 GiB for each of `sqlQueries`. Add 1 GiB for each process of live queries or
+# Iceberg tables. Set no lower limit: Kubernetes ends the whole node when one of its processes exceeds it.
 resources:
-  requests: {cpu: 500m, memory: 1Gi}
+  requests: {cpu: 500m, memory: 3Gi}
 
 storage:
   # May be raised if the class allows volume expansion: a Job then grows the claims.
@@ -27,7 +33,12 @@ storage:
 # How long a deleted or evicted pod keeps serving while its stop would refuse writes. Then it stops anyway. 0: it does not wait.
 stopWaitSeconds: 1800
 
-# A Secret with the key `secret`, by which the nodes authenticate each other. Required with `tls` or `scram`.
+# true: the chart generates no administrator, and clients do not log in. Every pod that reaches the nodes may then read and delete
+# everything. An upgrade cannot change this.
+trustedNetwork: false
+
+# A Secret with the key `secret`, by which the nodes authenticate each other. Default: the chart generates RELEASE-cluster.
+# Where Helm cannot read the cluster (`helm template`, Argo CD), name Secrets of your own here and in `scram`.
 clusterSecretName: ""
 
 tls:
@@ -38,7 +49,8 @@ tls:
   clientAuth: none
 
 scram:
-  # A Secret with the key `password`, of the first user. It turns on logins and ACLs.
+  # A Secret with the key `password`, of the first user. It turns on logins and ACLs. Default: the chart generates RELEASE-admin,
+  # unless `trustedNetwork` is true or client certificates are required.
   secretName: ""
   # That user's name. It is a super user.
   admin: admin
@@ -68,7 +80,7 @@ external:
   annotations: {}
   podServiceAnnotations: []
   loadBalancerSourceRanges: []
-  # Without `scram` or required client certificates, the chart refuses external access unless this is true.
+  # Without logins or required client certificates, the chart refuses external access unless this is true.
   allowAnonymous: false
 
 # For the Prometheus Operator.
@@ -76,7 +88,7 @@ serviceMonitor:
   enabled: false
   interval: 30s
   labels: {}
-  # With `scram`: a Secret with the keys `username` and `password`, of a user who may describe everything.
+  # With logins: a Secret with the keys `username` and `password`, of a user who may describe everything.
   basicAuthSecretName: ""
   # Further fields of the endpoint, such as metricRelabelings.
   endpoint: {}
@@ -90,6 +102,24 @@ config: ""
 # A Secret whose files appear in /run/secrets/akkord, for settings in `config`.
 secretName: ""
 
+# Further variables of the nodes, in Kubernetes' own form. For a bucket's keys: envFrom: [{secretRef: {name: bucket-keys}}].
+env: []
+envFrom: []
+
+# The nodes' account, to which a cloud's role can be bound. Without `create` and `name` it is the namespace's default account.
+serviceAccount:
+  create: false
+  # With `create`, the default is the release's name.
+  name: ""
+  # Of a created account, such as eks.amazonaws.com/role-arn.
+  annotations: {}
+
+# Added to the chart's security contexts, which pass Kubernetes' `restricted` policy. On OpenShift, set fsGroup to null.
+podSecurityContext:
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+securityContext: {}
+
 # Only for TLS that is set up in `config`: HTTPS, and the paths of a client certificate and its key (PEM) if the port requires one.
 probeScheme: HTTP
 probeCert: ""
@@ -99,6 +129,9 @@ probeKey: ""
 networkPolicy: true
 
 clusterDomain: cluster.local
+# Of all objects and the nodes' pods, and of those pods alone.
+labels: {}
+podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []

@@ -14,4 +14,4 @@ if [[ $host == *:* ]]; then host=[$host]; fi
 export EXTERNAL_ADDRESS=$host:{{ if eq .type "NodePort" }}$(({{ .nodePort }} + 1 + ordinal)){{ else }}{{ .port }}{{ end }}
 {{- end }}
 {{- end }}
-exec akkord start --node-id "$((ordinal + 1))" "-Dakkord.cluster.roles=$roles"
+exec akkord start --node-id "$((ordinal + 1))" "-Dakkord.cluster.roles=$roles"{{ if .Values.trustedNetwork }} --trusted-network{{ end }}

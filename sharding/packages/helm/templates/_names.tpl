@@ -1,6 +1,32 @@
-{{- define "akkord.labels" -}}
+{{- define "akkord.selector" -}}
 app.kubernetes.io/name: akkord
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Of the chart's objects. The selector's labels win over the user's. */}}
+{{- define "akkord.labels" -}}
+{{ merge (include "akkord.selector" . | fromYaml) .Values.labels | toYaml }}
+{{- end }}
+
+{{/* Empty for the namespace's default account. */}}
+{{- define "akkord.serviceAccount" -}}
+{{- if .Values.serviceAccount.name }}{{ .Values.serviceAccount.name }}
+{{- else if .Values.serviceAccount.create }}{{ .Release.Name }}
+{{- end }}
+{{- end }}
+
+{{/* The name of the Secret with the administrator's password; empty if clients do not log in with passwords. */}}
+{{- define "akkord.adminSecret" -}}
+{{- if .Values.scram.secretName }}{{ .Values.scram.secretName }}
+{{- else if not (or .Values.trustedNetwork (eq .Values.tls.clientAuth "required")) }}{{ .Release.Name }}-admin
+{{- end }}
+{{- end }}
+
+{{/* The name of the Secret that the nodes share; empty if they have none. */}}
+{{- define "akkord.clusterSecret" -}}
+{{- if .Values.clusterSecretName }}{{ .Values.clusterSecretName }}
+{{- else if ne (include "akkord.protocol" .) "PLAINTEXT" }}{{ .Release.Name }}-cluster
+{{- end }}
 {{- end }}
 
 {{/* What follows a pod's name in its address. */}}
@@ -14,7 +40,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 
 {{/* Of all listeners and the gRPC port. */}}
 {{- define "akkord.protocol" -}}
-{{ if .Values.scram.secretName }}SASL_{{ end }}{{ if .Values.tls.secretName }}SSL{{ else }}PLAINTEXT{{ end }}
+{{ if include "akkord.adminSecret" . }}SASL_{{ end }}{{ if .Values.tls.secretName }}SSL{{ else }}PLAINTEXT{{ end }}
 {{- end }}
 
 {{- define "akkord.scheme" -}}
@@ -45,6 +71,16 @@ curl --silent --show-error --insecure --noproxy 127.0.0.1 --max-time 2
 {{- toJson $on }}
 {{- end }}
 
+{{/* The security contexts of the pods and of their containers. The user's fields win over the chart's. */}}
+{{- define "akkord.podSecurityContext" -}}
+{{ mergeOverwrite (dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault")) (deepCopy .Values.podSecurityContext) | toJson }}
+{{- end }}
+
+{{- define "akkord.securityContext" -}}
+{{- $own := dict "readOnlyRootFilesystem" true "allowPrivilegeEscalation" false "capabilities" (dict "drop" (list "ALL")) -}}
+{{ mergeOverwrite $own (deepCopy .Values.securityContext) | toJson }}
+{{- end }}
+
 {{/* The size in the StatefulSet's volumeClaimTemplates, which Kubernetes does not allow to change. */}}
 {{- define "akkord.initialSize" -}}
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name -}}
@@ -58,8 +94,13 @@ curl --silent --show-error --insecure --noproxy 127.0.0.1 --max-time 2
 {{/* `helm upgrade --reuse-values` ignores values.yaml, so a release of the first chart lacks the later defaults. Every template begins with this. */}}
 {{- define "akkord.addDefaults" -}}
 {{- $defaults := dict "stopWaitSeconds" 1800 "allowedHosts" list "protocols" list "tls" (dict "clientAuth" "none") "scram" (dict "admin" "admin")
+      "labels" dict "podLabels" dict "serviceAccount" (dict "annotations" dict) "securityContext" dict
       "serviceMonitor" (dict "interval" "30s" "endpoint" dict)
       "external" (dict "type" "LoadBalancer" "port" 9094 "nodePort" 30090 "annotations" dict "podServiceAnnotations" list "loadBalancerSourceRanges" list) -}}
+{{- /* Not merged like the others, so that a user can remove fsGroup. */ -}}
+{{- if not (hasKey .Values "podSecurityContext") }}
+{{- $_ := set .Values "podSecurityContext" (dict "fsGroup" 10001 "fsGroupChangePolicy" "OnRootMismatch") }}
+{{- end }}
 {{- range $key, $default := $defaults }}
 {{- if not (hasKey $.Values $key) }}{{ $_ := set $.Values $key $default }}
 {{- else if kindIs "map" $default }}{{ $_ := merge (get $.Values $key) $default }}

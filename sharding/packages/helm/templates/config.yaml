@@ -30,10 +30,13 @@ data:
       {{- range $name, $port := include "akkord.optionalPorts" . | fromJson }}
       {{ $name }}.port = {{ $port }}
       {{- end }}
-      {{- if .Values.clusterSecretName }}
+      {{- with .Values.sqlQueries }}
+      sql.running-max = {{ . }}
+      {{- end }}
+      {{- if include "akkord.clusterSecret" . }}
       cluster.secret-file = "/run/secrets/akkord-cluster/secret"
       {{- end }}
-      {{- if .Values.scram.secretName }}
+      {{- if include "akkord.adminSecret" . }}
       security.first-user { name = {{ toJson .Values.scram.admin }}, password-file = "/run/secrets/akkord-admin/password" }
       {{- end }}
     }
@@ -59,7 +62,7 @@ data:
       listener.name.external.ssl.client.auth = {{ .Values.tls.clientAuth }}
       {{- end }}
       {{- end }}
-      {{- if .Values.scram.secretName }}
+      {{- if include "akkord.adminSecret" . }}
       authorizer.class.name = org.apache.kafka.metadata.authorizer.StandardAuthorizer
       super.users = {{ print "User:" .Values.scram.admin | toJson }}
       {{- end }}

@@ -27,7 +27,7 @@ spec:
   # A pod may lead partitions while it catches up with others, and while it waits to stop.
   publishNotReadyAddresses: {{ $ofPod }}
   selector:
-    {{- include "akkord.labels" $ | nindent 4 }}
+    {{- include "akkord.selector" $ | nindent 4 }}
     {{- if $ofPod }}
     statefulset.kubernetes.io/pod-name: {{ $name }}
     {{- end }}

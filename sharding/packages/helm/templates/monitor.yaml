@@ -30,7 +30,7 @@ spec:
   # Only the headless Service, so that each pod is scraped once, also while it is not ready.
   selector:
     matchLabels:
-      {{- include "akkord.labels" . | nindent 6 }}
+      {{- include "akkord.selector" . | nindent 6 }}
       app.kubernetes.io/component: nodes
   endpoints:
     - {{- mergeOverwrite $endpoint $monitor.endpoint | toYaml | nindent 6 }}

@@ -6,7 +6,7 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{- include "akkord.labels" . | nindent 4 }}
 spec:
-  selector: {{- include "akkord.labels" . | nindent 4 }}
+  selector: {{- include "akkord.selector" . | nindent 4 }}
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: grpc, port: 8080, targetPort: grpc}
@@ -25,7 +25,7 @@ metadata:
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{- include "akkord.labels" . | nindent 4 }}
+  selector: {{- include "akkord.selector" . | nindent 4 }}
   ports:
     - {name: kafka, port: 9092}
     - {name: grpc, port: 8080}
@@ -39,12 +39,12 @@ metadata:
   labels: {{- include "akkord.labels" . | nindent 4 }}
 spec:
   podSelector:
-    matchLabels: {{- include "akkord.labels" . | nindent 6 }}
+    matchLabels: {{- include "akkord.selector" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
     - ports: [{port: 9092}, {port: 8080}{{ if .Values.external.enabled }}, {port: 9094}{{ end }}
         {{- range include "akkord.optionalPorts" . | fromJson }}, {port: {{ . }}}{{ end }}]
     - from:
         - podSelector:
-            matchLabels: {{- include "akkord.labels" . | nindent 14 }}
+            matchLabels: {{- include "akkord.selector" . | nindent 14 }}
 {{- end }}

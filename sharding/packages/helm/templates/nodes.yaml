@@ -1,6 +1,6 @@
 {{- include "akkord.addDefaults" . -}}
-{{- $secrets := dict "akkord" .Values.secretName "akkord-tls" .Values.tls.secretName "akkord-admin" .Values.scram.secretName
-      "akkord-cluster" .Values.clusterSecretName -}}
+{{- $secrets := dict "akkord" .Values.secretName "akkord-tls" .Values.tls.secretName "akkord-admin" (include "akkord.adminSecret" .)
+      "akkord-cluster" (include "akkord.clusterSecret" .) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -14,25 +14,24 @@ spec:
   # Time for clients to find a restarted node before the next one stops.
   minReadySeconds: 10
   selector:
-    matchLabels: {{- include "akkord.labels" . | nindent 6 }}
+    matchLabels: {{- include "akkord.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "akkord.labels" . | nindent 8 }}
+      labels: {{ merge (include "akkord.labels" . | fromYaml) .Values.podLabels | toJson }}
       annotations:
         checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum | quote }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 120 }}
+      {{- with include "akkord.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
-      securityContext:
-        runAsNonRoot: true
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {{ include "akkord.podSecurityContext" . }}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -40,7 +39,7 @@ spec:
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
-                  matchLabels: {{- include "akkord.labels" . | nindent 20 }}
+                  matchLabels: {{- include "akkord.selector" . | nindent 20 }}
       containers:
         - name: akkord
           image: {{ include "akkord.image" . | quote }}
@@ -55,8 +54,12 @@ spec:
             - name: HOST_IP
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
             {{- end }}
-            {{- if .Values.tls.secretName }}
             # For `akkord` commands in the pod.
+            {{- if include "akkord.adminSecret" . }}
+            - {name: AKKORD_USER, value: {{ quote .Values.scram.admin }}}
+            - {name: AKKORD_PASSWORD_FILE, value: /run/secrets/akkord-admin/password}
+            {{- end }}
+            {{- if .Values.tls.secretName }}
             - {name: AKKORD_SERVER, value: "$(POD_NAME).{{ include "akkord.domain" . }}:8080"}
             - {name: AKKORD_TLS_CA, value: /run/secrets/akkord-tls/ca.crt}
             {{- end }}
@@ -69,6 +72,10 @@ spec:
             # A pod comes back under its name with another address.
             - name: AKKORD_JVM_OPTS
               value: {{ print "-Dsun.net.inetaddr.ttl=2 " .Values.jvmOptions | quote }}
+            {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- with .Values.envFrom }}
+          envFrom: {{ toJson . }}
+          {{- end }}
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: grpc, containerPort: 8080}
@@ -98,10 +105,7 @@ spec:
                   - -c
                   - | {{- tpl (.Files.Get "scripts/pre-stop.sh") . | trim | nindent 20 }}
           resources: {{ toJson .Values.resources }}
-          securityContext:
-            readOnlyRootFilesystem: true
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
+          securityContext: {{ include "akkord.securityContext" . }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/akkord}
             - {name: config, mountPath: /etc/akkord/application.conf, subPath: application.conf}
@@ -120,7 +124,7 @@ spec:
         {{- range $folder, $secret := $secrets }}
         {{- if $secret }}
         - name: {{ $folder }}
-          secret: {secretName: {{ quote $secret }}}
+          secret: {secretName: {{ quote $secret }}, defaultMode: 0440}
         {{- end }}
         {{- end }}
   volumeClaimTemplates:
@@ -142,4 +146,4 @@ metadata:
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {{- include "akkord.labels" . | nindent 6 }}
+    matchLabels: {{- include "akkord.selector" . | nindent 6 }}

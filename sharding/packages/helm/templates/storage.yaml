@@ -53,9 +53,7 @@ spec:
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
-      securityContext:
-        runAsNonRoot: true
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {{ include "akkord.podSecurityContext" . }}
       containers:
         - name: grow
           image: {{ include "akkord.image" . | quote }}
@@ -66,8 +64,5 @@ spec:
           args: {{ concat (list "grow-claims" $size) $claims | toJson }}
           resources:
             requests: {cpu: 10m, memory: 32Mi}
-          securityContext:
-            readOnlyRootFilesystem: true
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
+          securityContext: {{ include "akkord.securityContext" . }}
 {{- end }}

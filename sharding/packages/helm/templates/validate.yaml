@@ -1,7 +1,18 @@
 {{- include "akkord.addDefaults" . -}}
 {{- $external := .Values.external }}
-{{- if and (or .Values.tls.secretName .Values.scram.secretName) (not .Values.clusterSecretName) }}
-{{- fail "tls and scram need clusterSecretName: kubectl create secret generic akkord-cluster --from-literal=secret=$(openssl rand -hex 32)" }}
+{{- $hasLogins := include "akkord.adminSecret" . }}
+{{- /* An update replaces one pod at a time, and that pod could not talk to the others. */}}
+{{- with lookup "v1" "ConfigMap" .Release.Namespace .Release.Name }}
+{{- $before := get (.data | default dict) "application.conf" }}
+{{- $after := include (print $.Template.BasePath "/config.yaml") $ }}
+{{- range $file := list "/run/secrets/akkord-admin/password" "/run/secrets/akkord-cluster/secret" }}
+{{- if and (contains $file $after) (not (contains $file $before)) }}
+{{- fail "this release runs without the chart's logins or cluster secret, and an upgrade cannot add them. To keep it as it is, set trustedNetwork=true. To secure it, run `helm uninstall`, which keeps the volumes, and install it again" }}
+{{- end }}
+{{- if and (contains $file $before) (not (contains $file $after)) }}
+{{- fail "this release runs with logins or a cluster secret, and an upgrade cannot remove them. Keep its values, or run `helm uninstall`, which keeps the volumes, and install it again" }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- if not (has .Values.tls.clientAuth (list "none" "requested" "required")) }}
 {{- fail "tls.clientAuth must be none, requested or required" }}
@@ -9,8 +20,8 @@
 {{- if and (ne .Values.tls.clientAuth "none") (not .Values.tls.secretName) }}
 {{- fail "tls.clientAuth needs tls.secretName" }}
 {{- end }}
-{{- if and .Values.serviceMonitor.enabled .Values.scram.secretName (not .Values.serviceMonitor.basicAuthSecretName) }}
-{{- fail "with scram, Prometheus must log in: set serviceMonitor.basicAuthSecretName" }}
+{{- if and .Values.serviceMonitor.enabled $hasLogins (not .Values.serviceMonitor.basicAuthSecretName) }}
+{{- fail "Prometheus must log in: set serviceMonitor.basicAuthSecretName" }}
 {{- end }}
 {{- range .Values.protocols }}
 {{- if not (hasKey (include "akkord.optionalPorts" $ | fromJson) .) }}
@@ -27,7 +38,7 @@
 {{- if not (or $external.hosts $external.domain (eq $external.type "NodePort")) }}
 {{- fail "clients need an address for each node: set external.domain or external.hosts" }}
 {{- end }}
-{{- if not (or .Values.scram.secretName (eq .Values.tls.clientAuth "required") $external.allowAnonymous) }}
-{{- fail "external access would be open to anyone: set scram.secretName, tls.clientAuth=required, or external.allowAnonymous=true" }}
+{{- if not (or $hasLogins (eq .Values.tls.clientAuth "required") $external.allowAnonymous) }}
+{{- fail "external access would be open to anyone: leave trustedNetwork out, or set tls.clientAuth=required or external.allowAnonymous=true" }}
 {{- end }}
 {{- end }}

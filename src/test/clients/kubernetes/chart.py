@@ -5,6 +5,7 @@
 FOLDER is an empty one for data and logs. The PATH must have etcd, kube-apiserver, kube-controller-manager and helm. CHART_VALUES may hold
 further values for `helm --set`, such as longer timeouts for a busy machine.
 """
+import base64
 import collections
 import json
 import os
@@ -49,21 +50,72 @@ def storage(cluster):
             for claim in cluster.get(f"{CORE}/persistentvolumeclaims")["items"] if claim["metadata"]["name"].startswith("data-disks-")])
 
     cluster.runs_nodes = False
-    cluster.helm("install", "disks", first_chart(cluster))
+    cluster.helm("install", "disks", first_chart(cluster), "--set", "trustedNetwork=true")
     sizes(3, "20Gi")
+    refused = cluster.helm("upgrade", "disks", CHART, "--set", "storage.size=30Gi", check=False)
+    assert "set trustedNetwork=true" in refused.stderr, refused
     cluster.helm("upgrade", "disks", CHART, "--reuse-values", "--set", "storage.size=30Gi")
     sizes(3, "30Gi")
     cluster.helm("upgrade", "disks", CHART, "--set", "storage.size=30Gi,nodes=4,external.enabled=true,external.domain=example.org",
-                 "--set", "external.allowAnonymous=true")
+                 "--set", "trustedNetwork=true,external.allowAnonymous=true")
     sizes(4, "30Gi")
     assert cluster.get(f"{CORE}/services/disks-3-external")["spec"]["selector"]["statefulset.kubernetes.io/pod-name"] == "disks-3"
     uninstall(cluster, "disks")
     cluster.runs_nodes = True
 
 
+def customised(cluster):
+    """The values for variables, the account, labels and security contexts reach the pod. No node runs."""
+    cluster.runs_nodes = False
+    cluster.helm("install", "own", CHART, "--set", "nodes=1,env[0].name=AWS_REGION,env[0].value=eu-central-1,envFrom[0].secretRef.name=keys",
+                 "--set", "serviceAccount.create=true,serviceAccount.annotations.role=writer,labels.team=data,podLabels.identity=used",
+                 "--set", "podSecurityContext.fsGroup=null,securityContext.runAsUser=1234")
+    eventually("the pod exists", lambda: cluster.call("GET", f"{CORE}/pods/own-0")[0] == 200)
+    pod = cluster.get(f"{CORE}/pods/own-0")
+    spec, container = pod["spec"], pod["spec"]["containers"][0]
+    assert {"name": "AWS_REGION", "value": "eu-central-1"} in container["env"], container
+    assert container["envFrom"] == [{"secretRef": {"name": "keys"}}], container
+    assert cluster.get(f"{CORE}/serviceaccounts/{spec['serviceAccountName']}")["metadata"]["annotations"]["role"] == "writer"
+    assert {"team": "data", "identity": "used"}.items() <= pod["metadata"]["labels"].items(), pod["metadata"]
+    service = cluster.get(f"{CORE}/services/own")
+    assert service["metadata"]["labels"]["team"] == "data" and "team" not in service["spec"]["selector"], service
+    assert "fsGroup" not in spec["securityContext"] and spec["securityContext"]["runAsNonRoot"], spec
+    assert container["securityContext"]["runAsUser"] == 1234 and container["securityContext"]["readOnlyRootFilesystem"], container
+    uninstall(cluster, "own")
+    cluster.runs_nodes = True
+
+
+def generated(cluster):
+    """With its defaults the chart generates a secret and an administrator, and keeps both over an upgrade and a new installation."""
+    def secrets():
+        return {name: cluster.get(f"{CORE}/secrets/fresh-{name}")["data"] for name in ["admin", "cluster"]}
+
+    notes = cluster.helm("install", "fresh", CHART, "--set", "nodes=1").stdout
+    assert "kubectl get secret fresh-admin" in notes, notes
+    first = secrets()
+    password = base64.b64decode(first["admin"]["password"]).decode()
+    ready(cluster, "fresh-0")
+    pod = cluster.pods["fresh-0"]
+    assert pod.status_of("/topics") == "401"
+    assert pod.status_of("/topics", "--user", f"admin:{password}") == "200"
+    pod.exec("akkord", "cluster", "describe")
+
+    cluster.helm("upgrade", "fresh", CHART, "--set", "nodes=1")
+    assert secrets() == first
+    refused = cluster.helm("upgrade", "fresh", CHART, "--set", "nodes=1,trustedNetwork=true", check=False)
+    assert "cannot remove them" in refused.stderr, refused
+    uninstall(cluster, "fresh")
+
+    cluster.runs_nodes = False
+    cluster.helm("install", "fresh", CHART, "--set", "nodes=1")
+    assert secrets() == first
+    uninstall(cluster, "fresh")
+    cluster.runs_nodes = True
+
+
 def names(cluster):
     """A node answers under every name that Kubernetes gives it, and under no foreign one."""
-    cluster.helm("install", "plain", CHART, "--set", "nodes=1,allowedHosts={log.example.org}")
+    cluster.helm("install", "plain", CHART, "--set", "nodes=1,trustedNetwork=true,allowedHosts={log.example.org}")
     ready(cluster, "plain-0")
     known = ["plain", "plain.default", "plain.default.svc", f"plain.default.svc.{DOMAIN}", "plain-nodes.default", "plain-0.plain-nodes",
              "plain-0.plain-nodes.default", f"plain-0.plain-nodes.default.svc.{DOMAIN}.", "log.example.org"]
@@ -74,7 +126,7 @@ def names(cluster):
 
 def secured(cluster, nodes=1):
     """TLS with required client certificates, SCRAM, a NodePort for each pod, and a ServiceMonitor."""
-    refused = cluster.helm("template", CHART, "--set", "external.enabled=true,external.type=NodePort", check=False)
+    refused = cluster.helm("template", CHART, "--set", "trustedNetwork=true,external.enabled=true,external.type=NodePort", check=False)
     assert "open to anyone" in refused.stderr, refused
     key, certificate = cluster.folder / "node.key", cluster.folder / "node.crt"
     run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=node", "-keyout", key, "-out", certificate,
@@ -140,7 +192,7 @@ class Writer(threading.Thread):
 def rolling(cluster):
     """An eviction, a replica that cannot catch up, an upgrade and a further eviction overlap, and no write is refused."""
     pods = ["akkord-0", "akkord-1", "akkord-2"]
-    cluster.helm("install", "akkord", CHART)
+    cluster.helm("install", "akkord", CHART, "--set", "trustedNetwork=true")
     ready(cluster, *pods)
     first = dict(cluster.pods)
     first["akkord-1"].exec("akkord", "topic", "create", "orders", "--partitions", "3")
@@ -156,7 +208,7 @@ def rolling(cluster):
     assert cluster.evict("akkord-1") == 429
     assert first["akkord-1"].exec("akkord", "cluster", "can-stop", "2", check=False).returncode == 1
 
-    cluster.helm("upgrade", "akkord", CHART, "--set", "podAnnotations.version=two")
+    cluster.helm("upgrade", "akkord", CHART, "--set", "trustedNetwork=true,podAnnotations.version=two")
     eventually("the controller deletes akkord-2 though akkord-0 is not ready", first["akkord-2"].deleted.is_set)
     written = writer.outcomes["written"]
     eventually("writes go on for more than a round of the preStop hook",
@@ -185,7 +237,7 @@ def main(folder, *scenarios):
     cluster = Cluster(Path(folder).resolve(), CHECKOUT)
     try:
         for scenario in scenarios:
-            {one.__name__: one for one in [storage, names, secured, secured_three, rolling]}[scenario](cluster)
+            {one.__name__: one for one in [storage, customised, names, generated, secured, secured_three, rolling]}[scenario](cluster)
             print("passed:", scenario, flush=True)
     except BaseException:
         for name in cluster.pods:

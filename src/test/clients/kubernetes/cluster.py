@@ -90,7 +90,7 @@ class Cluster:
                     "pvc-protection,root-ca-cert-publisher")
         self.create("/apis/storage.k8s.io/v1/storageclasses", "standard", provisioner="kubernetes.io/no-provisioner",
                     allowVolumeExpansion=True, annotations={"storageclass.kubernetes.io/is-default-class": "true"})
-        for number in range(8):
+        for number in range(16):
             self.create("/api/v1/persistentvolumes", f"disk-{number}", spec={
                 "storageClassName": "standard", "capacity": {"storage": "20Gi"}, "accessModes": ["ReadWriteOnce"],
                 "hostPath": {"path": f"{self.folder}/unused"}})

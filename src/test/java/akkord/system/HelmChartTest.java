@@ -35,7 +35,7 @@ class HelmChartTest {
 
     @Test
     void claimsGrowAndNodesServeUnderTheirNamesWithTlsAndScram() {
-        passes("storage", "names", "secured");
+        passes("storage", "customised", "names", "generated", "secured");
     }
 
     @Test

@@ -108,7 +108,7 @@ class PackagesTest {
                 .contains(Version.TEXT);
         assertThat(folder.resolve("usr/lib/systemd/system/akkord.service"))
                 .content()
-                .contains("ExecStart=/usr/bin/akkord start");
+                .contains("ExecStart=/usr/bin/akkord start", "\nOOMPolicy=continue\n");
         assertThat(Files.readAllLines(folder.resolve("DEBIAN/conffiles")))
                 .containsExactlyInAnyOrder(
                         "/etc/akkord/application.conf", "/etc/akkord/jvm.options", "/etc/default/akkord");
