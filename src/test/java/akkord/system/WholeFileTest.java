@@ -104,23 +104,13 @@ class WholeFileTest {
                 .succeeded();
     }
 
-    /**
-     * Sends every open line; at {@code killAfter} bytes sent the node dies, and the command fails. The first open line may be in a file
-     * with Windows line endings, so without {@code --binary} the command would drop the carriage returns.
-     */
+    /** Sends every open line; at {@code killAfter} bytes sent the node dies, and the command fails. */
     private void produceUntilKilled(RunningNode node, Ledger ledger, long killAfter) throws Exception {
         Path report = folder.resolve("acked.txt");
         Files.deleteIfExists(report);
         int[] open = ledger.open();
         Process produce = Akkord.command(List.of(
-                        "produce",
-                        "lines",
-                        "--binary",
-                        "--quiet",
-                        "--report-acked",
-                        report.toString(),
-                        "--server",
-                        node.server()))
+                        "produce", "lines", "--quiet", "--report-acked", report.toString(), "--server", node.server()))
                 .start();
         CompletableFuture<String> out = Akkord.drained(produce.getInputStream());
         CompletableFuture<String> err = Akkord.drained(produce.getErrorStream());

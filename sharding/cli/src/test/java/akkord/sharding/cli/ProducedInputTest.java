@@ -1,17 +1,14 @@
 package akkord.sharding.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.protocol.grpc.v1.NewRecord;
 import akkord.sharding.cli.Commands.Outcome;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.HexFormat;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -23,9 +20,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Files as people have them: saved by all kinds of programs, missing, wrong in one line. */
 @Isolated("its commands have the standard streams of the process")
 class ProducedInputTest {
-
-    private static final String TEXT = "Müller:1\nStraße 😀:NULL\n";
-    private static final String WINDOWS_TEXT = TEXT.replace("\n", "\r\n");
 
     private InMemoryNode node;
 
@@ -44,44 +38,17 @@ class ProducedInputTest {
     }
 
     @Test
-    void textIsTheSameWhateverProgramSavedIt() throws Exception {
-        assertRead(file("plain", TEXT.getBytes(UTF_8)));
-        assertRead(file("marked", TEXT.getBytes(UTF_8), 0xEF, 0xBB, 0xBF), "byte-order mark");
-        assertRead(file("windows", WINDOWS_TEXT.getBytes(UTF_8)), "Windows");
-        assertRead(file("shell", WINDOWS_TEXT.getBytes(UTF_16LE), 0xFF, 0xFE), "UTF-16", "Windows");
-        assertRead(file("big", TEXT.getBytes(UTF_16BE), 0xFE, 0xFF), "UTF-16");
-    }
+    void everyByteBetweenTwoNewlinesIsStored() throws Exception {
+        produce("" + file("marked", "x\r\ny\r\n".getBytes(UTF_8), 0xEF, 0xBB, 0xBF));
+        produce("" + file("binary", new byte[] {0, '\r', '\n', (byte) 0xFC}, 0xFF, 0xFE));
 
-    private void assertRead(Path file, String... remarks) {
-        node.topic("lines", 1);
-
-        Outcome outcome = produce("--key-separator=:", "--null-marker=NULL", "" + file);
-
-        assertThat(outcome.exitCode()).as(outcome.err()).isZero();
-        List<NewRecord> records = node.records("lines", 0);
-        assertThat(records.stream().map(record -> record.getKey().toStringUtf8()))
-                .containsExactly("Müller", "Straße 😀");
-        assertThat(records.get(0).getValue().toStringUtf8()).isEqualTo("1");
-        assertThat(records.get(1).hasValue()).as("a tombstone").isFalse();
-        for (String remark : remarks) assertThat(outcome.err()).contains(remark);
-        assertThat(outcome.err().lines().filter(line -> line.contains("--binary")))
-                .as("each thing is said once")
-                .hasSize(remarks.length);
+        assertThat(node.records("lines", 0))
+                .extracting(record -> HexFormat.of().formatHex(record.getValue().toByteArray()))
+                .containsExactly("efbbbf780d", "790d", "fffe000d", "fc");
     }
 
     @Test
-    void bytesStayAsTheyAreWhenAskedForAndInWhatIsNoText() throws Exception {
-        produce("--binary", "" + file("a", "x\r\n".getBytes(UTF_8), 0xEF, 0xBB, 0xBF));
-        produce("" + file("b", new byte[] {0, '\r', '\n'}));
-        produce("" + file("c", "mixed\r\nends\n".getBytes(UTF_8)));
-
-        assertThat(node.records("lines", 0).stream()
-                        .map(record -> record.getValue().toStringUtf8()))
-                .containsExactly("\uFEFFx\r", "\0\r", "mixed\r", "ends");
-    }
-
-    @Test
-    void allFilesAreLookedAtBeforeTheFirstRecordIsSent() throws Exception {
+    void allFilesAreCheckedBeforeTheFirstRecordIsSent() throws Exception {
         Path there = file("there", "a\n".getBytes(UTF_8));
 
         assertThat(produce("" + there, "" + folder.resolve("absent")).err())
@@ -92,7 +59,7 @@ class ProducedInputTest {
     }
 
     @Test
-    void theFirstLineThatDoesNotFitEndsItWithItsPlaceAndWhatWasWritten() throws Exception {
+    void aLineWithoutKeyOrTooLargeEndsTheCommandAndIsNamed() throws Exception {
         node.messageBytesMax = 1000;
         Path first = file("first", "k:1\nk:2\n".getBytes(UTF_8));
         Path bare = file("bare", "k:3\nbare\nk:4\n".getBytes(UTF_8));
@@ -110,7 +77,7 @@ class ProducedInputTest {
     }
 
     @Test
-    void whatTheNodeRefusesIsNamedByFileAndLine() throws Exception {
+    void aRecordThatTheNodeRefusesIsNamedByFileAndLine() throws Exception {
         node.acceptedRequests = 3;
         String lines = IntStream.range(0, 4).mapToObj(i -> "record " + i).collect(Collectors.joining("\n"));
         Path first = file("first", "a\n".getBytes(UTF_8));

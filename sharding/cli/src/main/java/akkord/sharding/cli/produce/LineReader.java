@@ -5,13 +5,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a stream into lines of raw bytes. A line ends at a newline (which is dropped) or at the end of the stream.
- * Lines share the read buffer: only a line that straddles two buffers is copied. In text with Windows line endings the
- * carriage return is dropped too.
+ * Lines share the read buffer: only a line that straddles two buffers is copied.
  */
 final class LineReader {
 
@@ -21,24 +19,17 @@ final class LineReader {
     private final InputStream in;
     private final int chunkBytes;
     private final Runnable beforeWaiting;
-    private final @Nullable Consumer<String> remark;
-    private boolean isBegun;
-    private boolean isFromWindows;
     private byte[] chunk;
     private int from;
     private int scanned;
     private int to;
     private boolean atEnd;
 
-    /**
-     * @param beforeWaiting runs before a read that may block, so that the caller can send its batch
-     * @param remark notified when carriage returns are dropped; null keeps every byte
-     */
-    LineReader(InputStream in, int chunkBytes, Runnable beforeWaiting, @Nullable Consumer<String> remark) {
+    /** @param beforeWaiting runs before a read that may block, so that the caller can send its batch */
+    LineReader(InputStream in, int chunkBytes, Runnable beforeWaiting) {
         this.in = in;
         this.chunkBytes = chunkBytes;
         this.beforeWaiting = beforeWaiting;
-        this.remark = remark;
         this.chunk = new byte[chunkBytes];
     }
 
@@ -48,9 +39,7 @@ final class LineReader {
         while (true) {
             for (; scanned < to; scanned++) {
                 if (chunk[scanned] == '\n') {
-                    if (!isBegun) begin();
-                    int end = isFromWindows && endsInCarriageReturn(scanned) ? scanned - 1 : scanned;
-                    ByteString line = UnsafeByteOperations.unsafeWrap(chunk, from, end - from);
+                    ByteString line = UnsafeByteOperations.unsafeWrap(chunk, from, scanned - from);
                     from = ++scanned;
                     return line;
                 }
@@ -58,22 +47,6 @@ final class LineReader {
             if (atEnd) return rest();
             fill();
         }
-    }
-
-    /** At the first newline, decides from the bytes read so far whether the input has Windows line endings. */
-    private void begin() {
-        isBegun = true;
-        if (remark == null) return;
-        for (int at = from; at < to; at++) {
-            boolean isText = chunk[at] != 0 && (chunk[at] != '\n' || endsInCarriageReturn(at));
-            if (!isText) return;
-        }
-        isFromWindows = true;
-        remark.accept("has the line ends of Windows, whose carriage returns are left out");
-    }
-
-    private boolean endsInCarriageReturn(int newline) {
-        return newline > from && chunk[newline - 1] == '\r';
     }
 
     private @Nullable ByteString rest() {

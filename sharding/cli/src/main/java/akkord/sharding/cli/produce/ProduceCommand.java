@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,8 +42,7 @@ import picocli.CommandLine.Parameters;
         name = "produce",
         description = {
             "Write records: every line of the files, or of standard input, is one.",
-            "What goes in comes out, byte for byte; a last line without a newline counts. Only what programs add to text when "
-                    + "they save it is left out, which is said: byte-order marks, UTF-16, the carriage returns of Windows.",
+            "What goes in comes out, byte for byte, also byte-order marks and carriage returns; a last line without a newline counts.",
             "The first line that is refused ends it: what stands before that is written, unless it is --transactional."
         },
         footer = {
@@ -142,9 +140,6 @@ public final class ProduceCommand extends NodeCommand {
                             + "(transaction.max.timeout.ms).")
     private Duration transactionTimeout = Duration.ofMinutes(15);
 
-    @Option(names = "--binary", description = "Take every byte between two newlines as it is, marks of text files too.")
-    private boolean binary;
-
     @Option(names = "--quiet", description = "No progress and no summary on standard error.")
     private boolean quiet;
 
@@ -238,12 +233,7 @@ public final class ProduceCommand extends NodeCommand {
         for (String name : inputs.names()) {
             try (InputStream in = inputs.open(name, number)) {
                 if (in.available() == 0) records.flush();
-                Consumer<String> remarks = remark -> remark(InputFiles.nameForPeople(name) + " " + remark);
-                LineReader lines = new LineReader(
-                        binary ? in : ByteOrderMarks.strip(in, remarks),
-                        CHUNK_BYTES,
-                        records::flush,
-                        binary ? null : remarks);
+                LineReader lines = new LineReader(in, CHUNK_BYTES, records::flush);
                 for (ByteString line = lines.next(); line != null; line = lines.next(), number++) {
                     NewRecord record = parser.parse(line);
                     if (!records.add(record)) return;
@@ -254,12 +244,6 @@ public final class ProduceCommand extends NodeCommand {
                 throw records.endedBy(inputs.line(number) + " cannot be read: " + FailureMessages.sentence(unreadable));
             }
         }
-    }
-
-    private void remark(String remark) {
-        if (quiet) return;
-        err().println("akkord: " + remark + " (--binary keeps every byte).");
-        err().flush();
     }
 
     private static OutputStream open(Path file) throws IOException {

@@ -54,7 +54,7 @@ class LineReaderTest {
                 return b >= 0 ? 1 : -1;
             }
         };
-        LineReader lines = new LineReader(slow, 16, handedOver::incrementAndGet, null);
+        LineReader lines = new LineReader(slow, 16, handedOver::incrementAndGet);
 
         assertThat(lines.next()).isEqualTo(ByteString.copyFromUtf8("a"));
         assertThat(handedOver).hasValue(2);
@@ -64,7 +64,7 @@ class LineReaderTest {
 
     private static List<ByteString> read(InputStream in, int chunkBytes) throws IOException {
         List<ByteString> read = new ArrayList<>();
-        LineReader lines = new LineReader(in, chunkBytes, () -> {}, null);
+        LineReader lines = new LineReader(in, chunkBytes, () -> {});
         for (ByteString line = lines.next(); line != null; line = lines.next()) read.add(line);
         return read;
     }
