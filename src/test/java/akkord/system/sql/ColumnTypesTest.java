@@ -192,7 +192,7 @@ class ColumnTypesTest {
 
     @Test
     void theCommandReadsFilesOfWindowsAndWritesNoFormulas() throws Exception {
-        for (String charset : List.of("windows-1252", "UTF-16")) {
+        for (String charset : List.of("UTF-8", "UTF-16")) {
             Path file = Files.write(
                     folder.resolve("q.sql"), "SELECT ascii('ü') AS u, '=1+1' AS f, -1 AS n\r\n".getBytes(charset));
             assertThat(node.process

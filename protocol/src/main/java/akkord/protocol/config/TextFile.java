@@ -1,7 +1,6 @@
 package akkord.protocol.config;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -11,57 +10,59 @@ import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a text file that a person has saved, with whatever program: UTF-8 with or without a byte-order mark, UTF-16 with one, or
- * Windows-1252; and with LF, CRLF or CR as line ends. The JVM client's jar has this class too, so it uses the JDK only.
+ * Reads a text file that a person has saved: as UTF-8, or as its byte-order mark says. Anything else fails with an {@link IOException}
+ * that names the file and says to save it as UTF-8. The JVM client's jar has this class too, so it uses the JDK only.
  */
 public final class TextFile {
 
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
     private TextFile() {}
 
-    /** Without the byte-order mark, and with LF as line end. */
+    /** The text without its byte-order mark. */
     public static String read(Path file) throws IOException {
-        return decode(Files.readAllBytes(file));
+        return decode(file.toString(), Files.readAllBytes(file));
     }
 
-    /** As {@link #read}. */
-    public static String decode(byte[] bytes) {
-        return withoutMark(characters(bytes)).replace("\r\n", "\n").replace('\r', '\n');
-    }
-
-    /** Of UTF-8 or UTF-16. Does not wait for the end of the stream, which may be a pipe that stays open. */
-    public static Optional<String> firstLine(InputStream stream) throws IOException {
-        PushbackInputStream in = new PushbackInputStream(stream);
-        int first = in.read();
-        if (first < 0) return Optional.empty();
-        in.unread(first);
-        Charset charset = first == 0xFF ? UTF_16LE : first == 0xFE ? UTF_16BE : UTF_8;
-        return Optional.ofNullable(new BufferedReader(new InputStreamReader(in, charset)).readLine())
-                .map(TextFile::withoutMark);
-    }
-
-    private static String characters(byte[] bytes) {
-        if (startsWith(bytes, 0xFF, 0xFE)) return new String(bytes, UTF_16LE);
-        if (startsWith(bytes, 0xFE, 0xFF)) return new String(bytes, UTF_16BE);
+    /** As {@link #read}, for bytes that the caller has read from the named source. */
+    public static String decode(String name, byte[] bytes) throws IOException {
         try {
-            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException notUtf8) {
-            return new String(bytes, Charset.forName("windows-1252"));
+            return checked(name, decoder(bytes).decode(ByteBuffer.wrap(bytes)).toString());
+        } catch (CharacterCodingException malformed) {
+            throw notText(name, malformed);
         }
     }
 
-    private static boolean startsWith(byte[] bytes, int first, int second) {
-        return bytes.length >= 2 && (bytes[0] & 0xFF) == first && (bytes[1] & 0xFF) == second;
+    /** The first line of the named stream. Does not wait for its end, since it may be a pipe that stays open. */
+    public static Optional<String> firstLine(String name, InputStream stream) throws IOException {
+        PushbackInputStream in = new PushbackInputStream(stream, 2);
+        byte[] start = in.readNBytes(2);
+        in.unread(start);
+        try {
+            String line = new BufferedReader(new InputStreamReader(in, decoder(start))).readLine();
+            return line == null ? Optional.empty() : Optional.of(checked(name, line));
+        } catch (CharacterCodingException malformed) {
+            throw notText(name, malformed);
+        }
     }
 
-    private static String withoutMark(String text) {
-        return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+    private static CharsetDecoder decoder(byte[] bytes) {
+        char mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        return (mark == 0xFEFF || mark == 0xFFFE ? UTF_16 : UTF_8).newDecoder();
+    }
+
+    /** Refuses NUL, because UTF-16 without a mark is often valid UTF-8. */
+    private static String checked(String name, String text) throws IOException {
+        if (text.indexOf(0) >= 0) throw notText(name, null);
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+
+    private static IOException notText(String name, @Nullable Exception cause) {
+        return new IOException(name + " is not UTF-8 text: save it as UTF-8", cause);
     }
 }

@@ -61,7 +61,7 @@ final class FirstUser {
         try {
             return TextFile.read(file).lines().findFirst().orElse("");
         } catch (IOException unreadable) {
-            throw new StartFailedException(BLOCK + ".password-file cannot be read: " + file, unreadable);
+            throw new StartFailedException(BLOCK + ".password-file cannot be read: " + unreadable, unreadable);
         }
     }
 

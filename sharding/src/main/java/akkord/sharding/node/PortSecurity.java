@@ -70,7 +70,7 @@ final class PortSecurity {
         }
     }
 
-    private static Optional<String> givenSecret(Config effective) {
+    static Optional<String> givenSecret(Config effective) {
         String text = effective.getString(SECRET);
         String file = effective.getString(SECRET_FILE).strip();
         if (file.isEmpty()) return text.isEmpty() ? Optional.empty() : Optional.of(text);
@@ -78,13 +78,12 @@ final class PortSecurity {
             throw new SettingsException(SECRET + " and " + SECRET_FILE + " are both set: leave one out");
         try {
             byte[] bytes = Files.readAllBytes(Path.of(file));
-            // Released nodes count the byte-order mark of UTF-8 as part of the secret, and a rolling upgrade must not
-            // change it.
-            if (!new String(bytes, UTF_8).startsWith(BYTE_ORDER_MARK)) return Optional.of(TextFile.decode(bytes));
-            LOG.warn(
-                    "{} begins with a byte-order mark, which is part of the secret: every node needs this very file",
-                    file);
-            return Optional.of(BYTE_ORDER_MARK + TextFile.decode(bytes));
+            // Up to 0.4.0 this mark was part of the secret, so dropping it would lock the node out of its cluster.
+            if (new String(bytes, UTF_8).startsWith(BYTE_ORDER_MARK))
+                throw new SettingsException(SECRET_FILE + ": " + file
+                        + " begins with a byte-order mark: save it as UTF-8 without one. If nodes have run with this file,"
+                        + " the mark is part of their secret: keep it with `(echo; cat OLD) > NEW`");
+            return Optional.of(TextFile.decode(file, bytes));
         } catch (IOException unreadable) {
             throw new SettingsException(SECRET_FILE + ": cannot read " + file + ": " + unreadable, unreadable);
         }

@@ -5,7 +5,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
@@ -65,6 +64,7 @@ public record ConfigLayers(
             Config flags = placed(properties, ConfigFactory.empty(), reference, remarks);
             Config resolved = fromFile.resolveWith(everything.withFallback(variables(files)));
             Config given = InterBrokerAddress.merged(flags, placed(resolved, flags, reference, remarks));
+            HoconFile.checkValues(resolved);
             return new ConfigLayers(
                     given,
                     given.withFallback(defaults).resolve(),
@@ -92,7 +92,7 @@ public record ConfigLayers(
     }
 
     private static Config placed(Config layer, Config stronger, Config reference, List<String> remarks) {
-        return Units.asMeant(KafkaNames.placed(BrokerBlock.flat(layer), stronger, reference, remarks::add), reference);
+        return KafkaNames.placed(BrokerBlock.flat(layer), stronger, reference, remarks::add);
     }
 
     private static Config parse(Path file, List<String> remarks) {
@@ -102,11 +102,11 @@ public record ConfigLayers(
             String text = TextFile.read(file);
             if (PropertiesFile.isPropertiesFile(file))
                 return PropertiesFile.parse(file, text, PASSED_ON_BLOCKS, remarks::add);
-            return ConfigText.parse(file, text, ConfigSyntax.CONF, 0);
+            return HoconFile.parse(file, text);
         } catch (ConfigException e) {
             throw Secrets.redacted("ill-formed configuration", e);
         } catch (IOException e) {
-            throw new SettingsException("cannot read the configuration file " + file + ": " + e.getMessage(), e);
+            throw new SettingsException("cannot read the configuration: " + e.getMessage(), e);
         }
     }
 

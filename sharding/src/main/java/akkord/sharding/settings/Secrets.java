@@ -51,6 +51,6 @@ final class Secrets {
             return "what stands in ${...} is neither another setting nor a variable of the environment";
         if (failure instanceof ConfigException.BadPath) return "this is no name of a setting: write NAME=VALUE";
         return "expected NAME = VALUE here or just before, and all quotes and brackets closed;"
-                + " a value with signs such as : , @ $ [ needs double quotes, and in them \\\" and \\\\";
+                + " a value with signs such as : , @ $ [ needs plain double quotes, and in them \\\" and \\\\";
     }
 }

@@ -81,7 +81,7 @@ class KafkaNamesTest {
     }
 
     @Test
-    void whatWouldChangeANodeSilentlyIsRefused() {
+    void aMisspelledBlockAndAListenerWithoutProtocolAreRefused() {
         assertThatThrownBy(() -> file("application.conf", "Akkord { node-id = 3 }"))
                 .isInstanceOf(SettingsException.class)
                 .hasMessageContaining("did you mean akkord?");
@@ -91,8 +91,8 @@ class KafkaNamesTest {
     }
 
     @Test
-    void filesAreReadAsTheyWereMeantWhateverProgramSavedThem() throws IOException {
-        String text = "akkord { node-id = 3, rack = \u201CMünchen\u201D } # \u201Cquoted";
+    void aFileIsReadAsUtf8OrAsItsByteOrderMarkSays() throws IOException {
+        String text = "# \u201Cthis\u201D node\rakkord { node-id = 3\r\nrack = \"München\" }\n";
         for (byte[] bytes : List.of(
                 text.getBytes(UTF_8), ("\uFEFF" + text).getBytes(UTF_8), ("\uFEFF" + text).getBytes(UTF_16LE))) {
             Path file = Files.write(folder.resolve("application.conf"), bytes);
@@ -103,14 +103,40 @@ class KafkaNamesTest {
     }
 
     @Test
-    void unitsAndTheHomeFolderAreReadAsTheyWereMeant() throws IOException {
-        ConfigLayers layers = file("application.conf", """
-                akkord { data-folder = "~/akkord", stop.close-timeout = 2 min, grpc.max-message-size = 1mib }
-                """);
-        assertThat(SettingsReader.read(layers).dataFolder())
+    void typographicQuotesAreRefusedWithoutShowingTheValue() {
+        assertThatThrownBy(() -> file("application.conf", "\nakkord.cluster.secret = \u201Cabc\u201D"))
+                .isInstanceOf(SettingsException.class)
+                .hasMessageContainingAll("akkord.cluster.secret", "application.conf: 2", "typographic quotes")
+                .hasMessageNotContaining("abc");
+    }
+
+    @Test
+    void aUnitThatHoconDoesNotKnowIsRefused() {
+        assertThatThrownBy(() -> SettingsReader.read(file("application.conf", "akkord.stop.close-timeout = 2 min")))
+                .hasMessageContaining("must be a time with its unit, such as 500 ms or 10 s, not \"2 min\"");
+    }
+
+    @Test
+    void aTildeMeansTheHomeFolder() throws IOException {
+        assertThat(SettingsReader.read(file("application.conf", "akkord.data-folder = \"~/akkord\""))
+                        .dataFolder())
                 .isEqualTo(Path.of(System.getProperty("user.home"), "akkord"));
-        assertThat(layers.effective().getDuration("akkord.stop.close-timeout")).hasMinutes(2);
-        assertThat(layers.effective().getBytes("akkord.grpc.max-message-size")).isEqualTo(1 << 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "application.conf,windows-1252",
+        "application.conf,UTF-16LE",
+        "rack.conf,windows-1252",
+        "rack.conf,UTF-16"
+    })
+    void aFileInAnotherEncodingIsRefusedByName(String name, String charset) throws IOException {
+        Path main = Files.writeString(folder.resolve("application.conf"), "include \"rack\"");
+        Files.writeString(folder.resolve(name), "akkord.rack = \"Zürich\"\n", Charset.forName(charset));
+
+        assertThatThrownBy(() -> ConfigLayers.load(main, List.of(), new Properties()))
+                .isInstanceOf(SettingsException.class)
+                .hasMessageContainingAll(name, "as UTF-8");
     }
 
     @Test
@@ -132,30 +158,28 @@ class KafkaNamesTest {
     }
 
     @Test
-    void aFileIncludesWhatLiesBesideIt() throws IOException {
+    void anIncludeIsRelativeToTheIncludingFile() throws IOException {
         Files.writeString(folder.resolve("common.conf"), "akkord.node-id = 8");
         assertThat(SettingsReader.read(file("application.conf", "include \"common\""))
                         .nodeId())
                 .isEqualTo(8);
     }
 
-    @ParameterizedTest
-    @CsvSource({"UTF-8,\\r", "UTF-8,\\r\\n", "UTF-16,\\r", "windows-1252,\\r"})
-    void aFileAndThoseItIncludesMayHaveAnyLineEndsAndEncoding(String charset, String lineEnd) throws IOException {
-        Path byPath = folder.resolve("rack.conf");
+    @Test
+    void nestedIncludesMayHaveAByteOrderMarkAndCrlf() throws IOException {
+        Path byPath = folder.resolve("sub/rack.conf");
         Map<String, String> files = Map.of(
                 "application.conf",
                         "# this node\nakkord.node-id = 7\ninclude required(\"sub/ports\")\ninclude file("
                                 + ConfigUtil.quoteString(byPath.toString()) + ")\n",
                 "sub/ports.conf", "// ports\nakkord.kafka.port = 19092\ninclude \"grpc.properties\"\n",
                 "sub/grpc.properties", "# gRPC\nakkord.grpc.port=18080\n",
-                "rack.conf", "# rack\nakkord.rack = \"Zürich\"\n");
+                "sub/rack.conf", "include required(\"zone\")\n",
+                "sub/zone.conf", "# rack\nakkord.rack = \"Zürich\"\n");
         Files.createDirectory(folder.resolve("sub"));
         for (Map.Entry<String, String> file : files.entrySet())
             Files.writeString(
-                    folder.resolve(file.getKey()),
-                    file.getValue().replace("\n", lineEnd.translateEscapes()),
-                    Charset.forName(charset));
+                    folder.resolve(file.getKey()), "\uFEFF" + file.getValue().replace("\n", "\r\n"));
 
         ConfigLayers layers = ConfigLayers.load(folder.resolve("application.conf"), List.of(), new Properties());
 

@@ -55,7 +55,7 @@ class ServerPropertiesTest {
     }
 
     @Test
-    void votersThatCannotBeTakenForNodesAreNotPassedOverInSilence() throws IOException {
+    void votersThatAreNotNodesCauseAWarning() throws IOException {
         for (String voters : List.of("1@c1:9093,2@c2:9093", "1@127.0.0.1:19093,2@127.0.0.1:29093")) {
             ConfigLayers layers = load("controller.quorum.voters=" + voters);
             assertThat(SettingsReader.read(layers).join()).isEmpty();
@@ -64,9 +64,9 @@ class ServerPropertiesTest {
     }
 
     @Test
-    void aFileFromWindowsOrAWebPageMeansWhatItShows() throws IOException {
+    void aFileFromWindowsIsRead() throws IOException {
         String text =
-                "\uFEFF# in C:\\users\\\r\nlog.dirs=C:\\users\\tmp\\\r\n\u00A0node.id = 7 \r\nnum.partitions=3\u00A0\r\n";
+                "\uFEFF# in C:\\users\\\r\nlog.dirs=C:\\\\users\\\\tmp\\\\\r\n node.id = 7 \r\nnum.partitions=3\r\n";
         Path file = Files.writeString(folder.resolve("Server.Properties.txt"), text, StandardCharsets.UTF_16LE);
 
         ConfigLayers layers = ConfigLayers.load(file, List.of(), new Properties());
@@ -78,12 +78,23 @@ class ServerPropertiesTest {
     }
 
     @Test
-    void aMistakeIsToldWithItsLine() throws IOException {
-        assertThatThrownBy(() -> SettingsReader.read(load("# one\n\nnum.partitions=many")))
-                .hasMessageContaining("server.properties: 3");
-        assertThatThrownBy(() -> load("\nlog.dirs=data\\users"))
+    void aLineThatWouldBeMisreadIsRefusedWithItsNumber() {
+        assertThatThrownBy(() -> load("\nlog.dirs=C:\\kafka\\data"))
                 .isInstanceOf(SettingsException.class)
                 .hasMessageContaining("server.properties: 2: write a backslash twice");
+        for (String line : List.of("\u00A0node.id=7", "ssl.key.password=secret\u200B"))
+            assertThatThrownBy(() -> load(line))
+                    .isInstanceOf(SettingsException.class)
+                    .hasMessageEndingWith("server.properties: 1: remove the no-break or zero-width space");
+    }
+
+    @Test
+    void aWrongValueIsReportedWithItsFile() throws IOException {
+        assertThatThrownBy(() -> SettingsReader.read(load("# one\n\nnum.partitions=many")))
+                .hasMessageContainingAll("num.partitions", "server.properties");
+        assertThatThrownBy(() -> load("\nlog.dirs=data\\users"))
+                .isInstanceOf(SettingsException.class)
+                .hasMessageContaining("server.properties: write a backslash twice");
         assertThat(load("log.dirs=/data # the large disk").remarks())
                 .singleElement()
                 .asString()

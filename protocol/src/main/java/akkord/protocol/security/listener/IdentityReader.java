@@ -208,7 +208,8 @@ final class IdentityReader {
         try {
             return TextFile.read(Path.of(file)).lines().findFirst().orElse("");
         } catch (IOException unreadable) {
-            throw new IllegalArgumentException(BLOCK + "." + key + "-file: cannot read " + file, unreadable);
+            throw new IllegalArgumentException(
+                    BLOCK + "." + key + "-file: cannot read " + file + ": " + unreadable, unreadable);
         }
     }
 

@@ -49,9 +49,9 @@ record StoreContents(String keys, String trust) {
 
     private static String file(String location, Path file) {
         try {
-            byte[] bytes = Files.readAllBytes(file);
-            String text = TextFile.decode(bytes);
-            String contents = Pem.isPem(text) ? text : new String(bytes, ISO_8859_1);
+            String bytes = Files.readString(file, ISO_8859_1);
+            // UTF-16 has a NUL beside each character of PEM.
+            String contents = Pem.isPem(bytes.replace("\0", "")) ? TextFile.read(file) : bytes;
             // An empty trust store must not be taken for none, which means the JDK's authorities.
             if (contents.isEmpty()) throw new IllegalArgumentException(location + ": " + file + " is empty");
             return contents;

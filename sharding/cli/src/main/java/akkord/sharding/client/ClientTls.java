@@ -94,7 +94,7 @@ final class ClientTls {
     private static <T> T read(Path file, PemParser<T> parser) throws IOException, GeneralSecurityException {
         // The message of this stream's exception says why a file cannot be opened; that of Files has only the name.
         try (InputStream in = new FileInputStream(file.toFile())) {
-            return parser.parse(TextFile.decode(in.readAllBytes()));
+            return parser.parse(TextFile.decode(file.toString(), in.readAllBytes()));
         } catch (GeneralSecurityException unusable) {
             throw new GeneralSecurityException("cannot use " + file + ": " + unusable.getMessage(), unusable);
         }

@@ -76,7 +76,7 @@ final class SchemaFile {
             if (bytes.length > BYTES_MAX)
                 throw new CommandFailedException(
                         file + " has more than " + BYTES_MAX + " bytes, which is too large for a schema.");
-            return TextFile.decode(bytes);
+            return TextFile.decode(file.equals("-") ? "standard input" : file, bytes);
         }
     }
 }

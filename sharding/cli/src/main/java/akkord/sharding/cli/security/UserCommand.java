@@ -116,7 +116,7 @@ public final class UserCommand {
     private static String newPassword(String name) throws IOException {
         Console console = System.console();
         if (console == null) {
-            return TextFile.firstLine(System.in)
+            return TextFile.firstLine("standard input", System.in)
                     .orElseThrow(
                             () -> new CommandFailedException("Give the password of " + name + " on standard input."));
         }

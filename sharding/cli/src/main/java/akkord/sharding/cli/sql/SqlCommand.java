@@ -73,6 +73,6 @@ public final class SqlCommand extends NodeCommand {
 
     private String script() throws IOException {
         if (statements != null) return statements;
-        return file != null ? TextFile.read(file) : TextFile.decode(System.in.readAllBytes());
+        return file != null ? TextFile.read(file) : TextFile.decode("standard input", System.in.readAllBytes());
     }
 }

@@ -1,15 +1,14 @@
 package akkord.protocol.door.http.format;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.config.TextFile;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.door.http.Json;
 import com.fasterxml.jackson.core.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** JSON as its author wrote it but for white space: no number is rounded, no field moved, no character escaped anew. */
@@ -17,12 +16,14 @@ final class RawJson {
 
     private RawJson() {}
 
-    /** A body in UTF-8 without a byte-order mark. Programs on Windows write that mark, or UTF-16 with one. */
+    /** The body in UTF-8 without a byte-order mark. JSON begins with ASCII, so only a body that does not is decoded. */
     static byte[] withoutMark(byte[] body) {
-        if (body.length < 3 || body[0] >= 0) return body;
-        int first = Byte.toUnsignedInt(body[0]) << Byte.SIZE | Byte.toUnsignedInt(body[1]);
-        if (first == 0xFFFE || first == 0xFEFF) return new String(body, UTF_16).getBytes(UTF_8);
-        return first == 0xEFBB && body[2] == (byte) 0xBF ? Arrays.copyOfRange(body, 3, body.length) : body;
+        if (body.length == 0 || body[0] >= 0) return body;
+        try {
+            return TextFile.decode("the body", body).getBytes(UTF_8);
+        } catch (IOException notText) {
+            throw new HttpError(400, "the body is not UTF-8");
+        }
     }
 
     /** The value at whose first token the parser of {@code text} stands; afterwards it stands at the last one. */
