@@ -27,7 +27,7 @@ import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A gRPC server on loopback that passes every call on to a node. It can pose as another node, an earlier release or a bad network. */
+/** A gRPC server on loopback that passes every call on to a node. It can pose as another node or a bad network. */
 public final class GrpcProxy implements AutoCloseable {
 
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
@@ -48,7 +48,6 @@ public final class GrpcProxy implements AutoCloseable {
 
     private static final Status CUT = Status.INTERNAL.withDescription("the connection is cut");
 
-    volatile boolean hasBatchCalls = true;
     volatile UnaryOperator<TopicLayout.Builder> layouts = UnaryOperator.identity();
 
     /** So many responses of {@code Batches.Produce} are lost with their stream, after the node has written the records. */
@@ -69,7 +68,6 @@ public final class GrpcProxy implements AutoCloseable {
                 .fallbackHandlerRegistry(new HandlerRegistry() {
                     @Override
                     public ServerMethodDefinition<?, ?> lookupMethod(String method, String authority) {
-                        if (!hasBatchCalls && method.contains("Batches/")) return null;
                         return ServerMethodDefinition.create(
                                 MethodDescriptor.newBuilder(BYTES, BYTES)
                                         .setType(MethodDescriptor.MethodType.BIDI_STREAMING)

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.client.Admin;
 import akkord.client.Akkord;
-import akkord.client.From;
 import akkord.client.Producer;
 import akkord.client.ProducerRecord;
-import akkord.client.TopicConsumer;
 import akkord.protocol.batch.RecordBatch;
 import akkord.protocol.codec.PlainBatchBuilder;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
@@ -134,19 +132,14 @@ class JvmClientBatchesTest {
     }
 
     @Test
-    void aProducerWaitsForAnIdAndSendsRecordsOnlyToANodeWithoutBatchCalls() throws Exception {
+    void aProducerWaitsForAProducerId() throws Exception {
         try (GrpcProxy proxy = new GrpcProxy(node)) {
             Akkord akkord = Akkord.at(proxy.address());
             AtomicInteger located = new AtomicInteger();
             proxy.layouts = layout -> located.incrementAndGet() <= 2 ? layout.clearProducerId() : layout;
-            write(akkord, "earlier", "with a late id");
-            assertThat(proxy.requests("Producer/ProduceStream")).isZero();
-            proxy.hasBatchCalls = false;
-            write(akkord, "earlier", "without batches");
-            assertThat(proxy.requests("Producer/ProduceStream")).isEqualTo(1);
-            try (TopicConsumer consumer = akkord.topicConsumer("earlier", From.offset(1))) {
-                assertThat(Polls.values(1, consumer::poll)).containsExactly("without batches");
-            }
+            write(akkord, "late-id", "once");
+            assertThat(located).hasValueGreaterThan(2);
+            assertThat(all("late-id")).containsExactly("once");
         }
     }
 

@@ -3,11 +3,6 @@ package akkord.protocol.door.grpc;
 import static akkord.protocol.door.grpc.RunningDoor.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.NotUsed;
-import akka.grpc.javadsl.ServiceHandler;
-import akka.http.javadsl.Http;
-import akka.http.javadsl.ServerBinding;
-import akka.stream.javadsl.Source;
 import akkord.protocol.codec.BatchBuilder;
 import akkord.protocol.codec.BatchCompression;
 import akkord.protocol.domain.ErrorCode;
@@ -23,8 +18,6 @@ import akkord.protocol.grpc.v1.PartitionFetch;
 import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProduceResponse;
-import akkord.protocol.grpc.v1.Producer;
-import akkord.protocol.grpc.v1.ProducerHandlerFactory;
 import akkord.protocol.grpc.v1.RecordPosition;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.partition.Acks;
@@ -40,8 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -373,40 +364,5 @@ class ForwardingTest {
                 .flatExtracting(PartitionRecords::getRecordsList)
                 .extracting(record -> record.getValue().size())
                 .containsExactly(LARGE_BYTES);
-    }
-
-    @Test
-    void aNodeOfTheReleaseBeforeIsAskedAsClientsDo() throws Exception {
-        List<ProduceRequest> heard = new CopyOnWriteArrayList<>();
-        Producer older = new Producer() {
-            @Override
-            public CompletionStage<ProduceResponse> produce(ProduceRequest in) {
-                throw new UnsupportedOperationException();
-            }
-
-            @Override
-            public Source<ProduceResponse, NotUsed> produceStream(Source<ProduceRequest, NotUsed> in) {
-                return in.map(request -> {
-                    heard.add(request);
-                    return ProduceResponse.newBuilder()
-                            .addPositions(
-                                    RecordPosition.newBuilder().setPartition(1).setOffset(heard.size() + 6))
-                            .build();
-                });
-            }
-        };
-        ServerBinding door = Http.get(there.system)
-                .newServerAt("127.0.0.1", 0)
-                .withSettings(GrpcDoor.serverSettings(there.system.settings().config()))
-                .bind(ServiceHandler.concatOrNotFound(ProducerHandlerFactory.create(older, there.system)))
-                .toCompletableFuture()
-                .join();
-        here.node.createSplit("older", door.localAddress().getPort());
-        assertThat(produce(request("older", 1, "a")).getPositions(0).getOffset())
-                .isEqualTo(7);
-        assertThat(produce(request("older", 1, "b")).getPositions(0).getOffset())
-                .isEqualTo(8);
-        assertThat(heard).allMatch(ProduceRequest::getOnlyHere);
-        door.unbind().toCompletableFuture().join();
     }
 }
