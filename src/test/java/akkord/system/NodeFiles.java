@@ -42,7 +42,7 @@ final class NodeFiles {
 
     /**
      * As after a loss of power at the worst moment: of every log only what the node's recovery points know to be on the
-     * disk is left, and the machine has booted since. Returns how many bytes went.
+     * disk is left, and the machine has booted since. That is the fate of a node with {@code akkord.durability = page-cache}. Returns how many bytes went.
      */
     static long losePageCache(RunningNode node) {
         Map<String, Flushed> flushed = recoveryPoints(node.data().resolve("log"));
@@ -88,11 +88,15 @@ final class NodeFiles {
         return flushed.segmentBase() == base(last(log)) ? flushed.position() : 0;
     }
 
-    /** It looks as if the machine had been started since the node ended. */
-    static void bootAnew(RunningNode node) {
+    /** It looks as if the node had acknowledged unflushed records, and the machine had been started since. */
+    private static void bootAnew(RunningNode node) {
         try {
             Path life = node.data().resolve("life.properties");
-            Files.writeString(life, Files.readString(life).replaceAll("(?m)^boot=.*$", "boot=another"));
+            Files.writeString(
+                    life,
+                    Files.readString(life)
+                            .replaceAll("(?m)^boot=.*$", "boot=another")
+                            .replace("from-disk=true", "from-disk=false"));
         } catch (IOException unexpected) {
             throw new UncheckedIOException(unexpected);
         }

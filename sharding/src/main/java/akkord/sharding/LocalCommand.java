@@ -41,17 +41,12 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  akkord local",
-            "  akkord local --nodes 5 --data /tmp/five -Dbroker.default.replication.factor=3"
+            "  akkord local --nodes 5 --data /tmp/five -Dbroker.default.replication.factor=5"
         })
 public final class LocalCommand implements Callable<Integer> {
 
     private static final int NODES_MAX = 20;
     private static final int STOP_SECONDS_MAX = 60;
-
-    /** The setting for the default replication factor, which is set as in a production cluster. */
-    private static final String REPLICAS = "broker.default.replication.factor";
-
-    private static final int REPLICAS_MAX = 3;
 
     @Option(names = "--nodes", paramLabel = "N", description = "How many nodes (default: 3).")
     private int nodes = 3;
@@ -171,8 +166,6 @@ public final class LocalCommand implements Callable<Integer> {
             command.addAll(List.of("--config", config.toAbsolutePath().toString()));
         if (secure != null) command.add("--secure=" + secure.toAbsolutePath());
         if (number > 1) command.addAll(List.of("--join", "127.0.0.1:" + clusterPort));
-        command.add("-D" + REPLICAS + "=" + Math.min(nodes, REPLICAS_MAX));
-        // the user's settings come later, so they override the default
         properties.forEach((key, value) -> command.add("-D" + key + "=" + value));
         return command;
     }

@@ -207,8 +207,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
                 Map<String, String> config = topics.getOrDefault(topic.name(), topic.config());
                 for (int number = 0; number < topic.partitions().size(); number++) {
                     PartitionImage partition = topic.partitions().get(number);
-                    int former = before.minInSync(topic.config(), partition.replicas());
-                    int enough = after.minInSync(config, partition.replicas());
+                    int former = before.minInSync(topic.config(), partition.replicas(), partition.replicationFactor());
+                    int enough = after.minInSync(config, partition.replicas(), partition.replicationFactor());
                     if (enough >= former || !mayLackRecords(partition, enough)) continue;
                     PartitionChange change = leadership.change(topic, partition).clearEligible();
                     changed.put(topic, number, change.result());

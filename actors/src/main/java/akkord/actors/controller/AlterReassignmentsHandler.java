@@ -91,7 +91,7 @@ final class AlterReassignmentsHandler implements CommandHandler<AlterReassignmen
         return staying.size() < copies.size()
                 && staying.size()
                         < Math.min(
-                                context.minInSync(after.replicas()),
+                                context.minInSync(after.replicas(), after.addingReplicas()),
                                 after.replicas().size());
     }
 

@@ -6,6 +6,7 @@ import akkord.actors.controller.ControllerEvent.TopicsCreated;
 import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.config.TopicName;
+import akkord.protocol.config.TopicSettings;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
 import akkord.protocol.controller.ControllerCommand.NewTopic;
 import akkord.protocol.controller.ControllerCommand.TopicResults;
@@ -96,12 +97,22 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
                     .toList();
             TopicImage image = new TopicImage(
                             topic.name(), rules.topicIds().get(), topic.internal(), topic.config(), partitions)
-                    .withReplicasWanted(topic.replicasWanted());
+                    .withReplicasWanted(replicasWanted(topic));
             if (!PartitionBudget.isExempt(image, partitions.size())) budget.takeMemory(image);
             if (!validatesOnly) MirrorHandlers.checkNotOfSite(state, image);
             namesByCollisionKey.put(TopicName.collisionKey(topic.name()), topic.name());
             created.add(image);
             return image;
+        }
+
+        /** The goal of a queue or an internal topic is not recorded, so that it follows the setting. */
+        private int replicasWanted(NewTopic topic) {
+            boolean takesDefault =
+                    topic.replicationFactor() == -1 && topic.assignment().isEmpty();
+            boolean followsSetting = topic.internal() || topic.config().containsKey(TopicSettings.QUEUE_KEY);
+            return takesDefault && !followsSetting
+                    ? rules.settings().defaultReplicationFactor()
+                    : topic.replicasWanted();
         }
 
         private void checkName(NewTopic topic) {
@@ -135,7 +146,11 @@ final class CreateTopicsHandler implements CommandHandler<CreateTopics, TopicRes
         private List<List<Integer>> place(NewTopic topic) {
             int partitions = partitionCount(topic);
             int replicas = topic.replicationFactor() == -1
-                    ? rules.settings().defaultReplicationFactor()
+                    ? Math.max(
+                            1,
+                            Math.min(
+                                    rules.settings().defaultReplicationFactor(),
+                                    state.nodes().size()))
                     : topic.replicationFactor();
             if (partitions < 1)
                 throw refuse(

@@ -2,6 +2,7 @@ package akkord.actors.controller;
 
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.LiveSettings;
+import akkord.protocol.config.MinInSync;
 import akkord.protocol.metadata.NodeImage;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.Map;
  */
 final class DurabilityDefaults {
 
-    private static final String MIN_IN_SYNC = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
     private final Map<Integer, Integer> minInSync = new HashMap<>();
@@ -28,7 +28,7 @@ final class DurabilityDefaults {
     DurabilityDefaults(
             Map<Integer, NodeImage> nodes, Map<Integer, Map<String, String>> nodeConfig, BrokerSettings settings) {
         Map<String, String> all = nodeConfig.getOrDefault(LiveSettings.ALL_NODES, Map.of());
-        this.minInSyncOfOthers = number(all, settings.integer(MIN_IN_SYNC));
+        this.minInSyncOfOthers = number(all, settings.minInsyncReplicas());
         this.uncleanElection = flag(all, settings.flag(UNCLEAN));
         for (NodeImage node : nodes.values()) {
             Integer told = node.minInsyncReplicas();
@@ -41,11 +41,13 @@ final class DurabilityDefaults {
      * The number of in-sync replicas below which no leader of the partition commits.
      *
      * @param topic the topic's own settings
+     * @param replicationFactor the replicas without those that a move adds
      */
-    int minInSync(Map<String, String> topic, List<Integer> replicas) {
-        if (topic.containsKey(MIN_IN_SYNC)) return number(topic, 0);
+    int minInSync(Map<String, String> topic, List<Integer> replicas, int replicationFactor) {
+        if (topic.containsKey(MinInSync.KEY)) return number(topic, 0);
         int least = Integer.MAX_VALUE;
-        for (int node : replicas) least = Math.min(least, minInSync.getOrDefault(node, minInSyncOfOthers));
+        for (int node : replicas)
+            least = Math.min(least, MinInSync.of(minInSync.getOrDefault(node, minInSyncOfOthers), replicationFactor));
         return least;
     }
 
@@ -54,7 +56,7 @@ final class DurabilityDefaults {
     }
 
     private static int number(Map<String, String> settings, int otherwise) {
-        String text = settings.get(MIN_IN_SYNC);
+        String text = settings.get(MinInSync.KEY);
         return text == null ? otherwise : Integer.parseInt(text.trim());
     }
 

@@ -95,7 +95,7 @@ public final class Leadership {
         return new ElectionContext(
                 live,
                 leaving,
-                replicas -> defaults.minInSync(config, replicas),
+                (replicas, factor) -> defaults.minInSync(config, replicas, factor),
                 defaults.uncleanElection(config),
                 replicaRules);
     }

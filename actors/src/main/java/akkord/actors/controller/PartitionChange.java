@@ -6,7 +6,7 @@ import akkord.protocol.metadata.PartitionImage;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
+import java.util.function.ToIntBiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -49,18 +49,18 @@ final class PartitionChange {
      *
      * @param live nodes that are up
      * @param leaving nodes that are shutting down but still serve
-     * @param minInSync for a list of replicas, the number in sync below which no leader commits
+     * @param minInSync for a list of replicas and the replication factor, the number in sync below which no leader commits
      * @param uncleanElection the topic's {@code unclean.leader.election.enable}
      */
     record ElectionContext(
             Set<Integer> live,
             Set<Integer> leaving,
-            ToIntFunction<List<Integer>> minInSync,
+            ToIntBiFunction<List<Integer>, Integer> minInSync,
             boolean uncleanElection,
             ReplicaRules rules) {
 
-        int minInSync(List<Integer> replicas) {
-            return minInSync.applyAsInt(replicas);
+        int minInSync(List<Integer> replicas, List<Integer> adding) {
+            return minInSync.applyAsInt(replicas, replicas.size() - adding.size());
         }
     }
 
@@ -151,7 +151,7 @@ final class PartitionChange {
     }
 
     private boolean isNeeded(int node) {
-        int needed = before.leastInSync(context.minInSync(replicas));
+        int needed = before.leastInSync(context.minInSync(replicas, adding));
         return inSync.contains(node) && inSync.size() == needed && inSync.size() < replicas.size();
     }
 
@@ -300,7 +300,7 @@ final class PartitionChange {
         if (adding.isEmpty() && removing.isEmpty()) return false;
         List<Integer> staying = without(inSync, removing);
         List<Integer> target = without(replicas, removing);
-        boolean enough = staying.size() >= Math.min(context.minInSync(target), target.size());
+        boolean enough = staying.size() >= Math.min(context.minInSync(target, List.of()), target.size());
         if (!enough || staying.isEmpty() || !staying.containsAll(adding)) return false;
         if (balancing && !context.rules().mayEndMove(target, inSync)) return false;
         preferred |= balancing;
@@ -360,7 +360,7 @@ final class PartitionChange {
 
     /** Updates the eligible replicas for a leader that may now commit, if enough replicas are in sync. */
     private int settled(int leader) {
-        int needed = context.rules().enoughInSync(context.minInSync(replicas), leaderCommitsBy);
+        int needed = context.rules().enoughInSync(context.minInSync(replicas, adding), leaderCommitsBy);
         keepEligible(eligible, image(leader, 0, 0).leastInSync(needed));
         lastKnown = List.of();
         return leader;

@@ -32,9 +32,7 @@ final class Opening extends Phase {
         TopicSettings settings = replica.context.brokerSettings().ofTopic(assign.config());
         try {
             ReplicaLog log = replica.context.logs().open(replica.partition, assign.topicId(), settings);
-            replica.core().flushAtLeast(settings.flushMessages(), settings.flushMillis());
-            replica.core().cleanupPolicy(settings.cleanupPolicy());
-            replica.tier.configure(settings);
+            replica.configure(settings);
             int minInSync =
                     replica.assignment.minInSync(settings, replica.state().minInsyncReplicas());
             replica.opened(log, new ReplicaEvent.Assigned(assign.image(), minInSync));

@@ -1,6 +1,6 @@
 package akkord.actors.partition;
 
-import akkord.actors.partition.core.Durability;
+import akkord.protocol.config.Durability;
 import com.typesafe.config.Config;
 import java.time.Duration;
 

@@ -20,6 +20,8 @@ import akkord.actors.partition.fetch.WaitingReaders;
 import akkord.actors.partition.replication.Assignment;
 import akkord.actors.partition.storage.ReplicaLog;
 import akkord.persistence.log.CopyEpochFile;
+import akkord.protocol.config.Durability;
+import akkord.protocol.config.TopicSettings;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
@@ -89,6 +91,17 @@ final class Replica {
     /** For queries and settings. Events go through {@link #step}. */
     ReplicaCore core() {
         return core;
+    }
+
+    /** Applies a topic's settings to the rules and to tiered storage. */
+    void configure(TopicSettings settings) {
+        Durability wanted = settings.durability();
+        boolean isRefused =
+                wanted == Durability.PAGE_CACHE && !context.lostRecords().mayLoseUnflushed();
+        core().durability(isRefused ? null : wanted);
+        core().flushAtLeast(settings.flushMessages(), settings.flushMillis());
+        core().cleanupPolicy(settings.cleanupPolicy());
+        tier.configure(settings);
     }
 
     ReplicaState state() {

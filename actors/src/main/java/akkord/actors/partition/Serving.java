@@ -256,9 +256,7 @@ final class Serving extends Phase {
         appends.updateSettings(settings);
         appends.updateMirror(assign.config());
         log.updateSettings(settings);
-        replica.core().flushAtLeast(settings.flushMessages(), settings.flushMillis());
-        replica.core().cleanupPolicy(settings.cleanupPolicy());
-        replica.tier.configure(settings);
+        replica.configure(settings);
         int minInSync = replica.assignment.minInSync(settings, replica.state().minInsyncReplicas());
         replica.step(new ReplicaEvent.Assigned(assign.image(), minInSync));
         lifecycle.repair.decided(assign.image());

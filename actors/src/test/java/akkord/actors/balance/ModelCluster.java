@@ -185,7 +185,7 @@ final class ModelCluster {
                 if (before.partitionEpoch() == after.partitionEpoch()
                         || before.isBeingReassigned() && !before.balancing()) continue;
                 if (!before.replicas().containsAll(after.replicas())) copies++;
-                int goal = ReplicaGoals.of(topic, Map.of(), FILE.safeReplicationFactor());
+                int goal = ReplicaGoals.of(topic, Map.of(), FILE.defaultReplicationFactor());
                 assertThat(after.replicationFactor()).isLessThanOrEqualTo(Math.max(before.replicationFactor(), goal));
                 if (Copies.areFewer(before, after))
                     throw new AssertionError("fewer copies: " + before + " then " + after);

@@ -43,6 +43,18 @@ class ControllerCoreTest {
     }
 
     @Test
+    void aTopicThatNamesNoReplicationFactorGetsAReplicaOnEachNodeAndTheGoalOfThree() {
+        one.create(topic("unnamed"), topic("named", 1, 1));
+        CoreHarness five = CoreHarness.withNodes(1, 2, 3, 4, 5);
+        five.create(topic("t"));
+
+        assertThat(one.partition("unnamed", 0).replicas()).containsExactly(1);
+        assertThat(one.state.existingTopic("unnamed").replicasWanted()).isEqualTo(3);
+        assertThat(one.state.existingTopic("named").replicasWanted()).isZero();
+        assertThat(five.partition("t", 0).replicas()).hasSize(3);
+    }
+
+    @Test
     void aNewPartitionIsLedFromEpochZeroByItsFirstReplica() {
         one.create(topic("t", 1, 1));
 

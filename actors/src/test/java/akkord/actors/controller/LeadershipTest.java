@@ -54,6 +54,7 @@ class LeadershipTest {
 
     @Test
     void onlyAnInSyncReplicaIsElected() {
+        cluster.alter("t", Fixtures.set("min.insync.replicas", "1"));
         cluster.report(1, NodeStatus.DOWN);
         cluster.report(2, NodeStatus.DOWN);
         cluster.report(3, NodeStatus.DOWN);
@@ -64,6 +65,16 @@ class LeadershipTest {
 
         cluster.register(node(3, "second", null));
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(3);
+    }
+
+    /** By default nothing is committed with one of three replicas, so the one that left last has every committed record. */
+    @Test
+    void theReplicaThatTookTheMajorityAwayStaysEligible() {
+        cluster.report(1, NodeStatus.DOWN);
+        assertThat(cluster.partition("t", 0).eligibleLeaderReplicas()).isEmpty();
+
+        cluster.report(2, NodeStatus.DOWN);
+        assertThat(cluster.partition("t", 0).eligibleLeaderReplicas()).containsExactly(2);
     }
 
     @Test

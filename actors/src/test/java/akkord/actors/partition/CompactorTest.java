@@ -6,10 +6,10 @@ import static akkord.actors.partition.PartitionFixture.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
 import akkord.actors.partition.storage.LogTurn;
 import akkord.protocol.codec.BatchReader;
+import akkord.protocol.config.Durability;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;

@@ -4,12 +4,12 @@ import static akkord.actors.partition.PartitionFixture.appended;
 import static akkord.actors.partition.PartitionFixture.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
 import akkord.actors.partition.replication.LeaderBatches;
 import akkord.protocol.batch.CopiedBatches;
 import akkord.protocol.batch.MarkerBatch;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.config.Durability;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.partition.AbortedTransaction;

@@ -6,8 +6,8 @@ import static akkord.actors.partition.PartitionFixture.await;
 import static akkord.actors.partition.PartitionFixture.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
+import akkord.protocol.config.Durability;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.controller.ControllerCommand.ReplicaReport;
 import akkord.protocol.domain.TopicId;

@@ -5,8 +5,8 @@ import static akkord.actors.partition.PartitionFixture.await;
 import static akkord.actors.partition.PartitionFixture.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
+import akkord.protocol.config.Durability;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,25 +45,56 @@ class PartitionDurabilityTest {
     }
 
     @Test
-    void noAcknowledgementPrecedesTheFlush() {
+    void acksAllAndReadersWaitForTheFlushAndAcksOneDoesNot() {
         CompletableFuture<Void> gate = holdFlushes();
         CompletableFuture<AppendResult> all = node.append(batch(), Acks.ALL);
         CompletableFuture<AppendResult> leader = node.append(batch(), Acks.LEADER);
         CompletableFuture<AppendResult> none = node.append(batch(), Acks.NONE);
         CompletableFuture<Boolean> fetch = node.awaitRecords(1, 0, 1);
         appended(none);
+        appended(leader);
         node.awaitView(view -> view.logEndOffset() == 3);
         node.settle();
         assertThat(all).isNotDone();
-        assertThat(leader).isNotDone();
         assertThat(fetch).isNotDone();
         assertThat(node.view().highWatermark()).isZero();
 
         gate.complete(null);
         appended(all);
-        appended(leader);
         await(fetch);
         node.awaitView(view -> view.highWatermark() == 3);
+    }
+
+    @Test
+    void aTopicCanChooseThePageCacheAndReturnToTheDisk() {
+        CompletableFuture<Void> gate = holdFlushes();
+
+        node.assign(PartitionFixture.image(PartitionFixture.NODE, 1, 1), Map.of(Durability.KEY, "page-cache"));
+        appended(node.append(batch(), Acks.ALL));
+        node.assign(PartitionFixture.image(PartitionFixture.NODE, 1, 1), Map.of());
+        CompletableFuture<AppendResult> waiting = node.append(batch(), Acks.ALL);
+        node.awaitView(view -> view.logEndOffset() == 2);
+        node.settle();
+
+        assertThat(waiting).isNotDone();
+        gate.complete(null);
+        appended(waiting);
+    }
+
+    /** After a power failure the node would claim to have all its records, and could lead with a shorter log. */
+    @Test
+    void aTopicStaysOnDiskIfTheNodeCannotNoteItsPageCache() {
+        CompletableFuture<Void> gate = holdFlushes();
+        node.canNoteUnflushed = false;
+
+        node.assign(PartitionFixture.image(PartitionFixture.NODE, 1, 1), Map.of(Durability.KEY, "page-cache"));
+        CompletableFuture<AppendResult> waiting = node.append(batch(), Acks.ALL);
+        node.awaitView(view -> view.logEndOffset() == 1);
+        node.settle();
+
+        assertThat(waiting).isNotDone();
+        gate.complete(null);
+        appended(waiting);
     }
 
     /** Else those would never come to an end who have begun, and hold up others, while there is more to write than can be. */
@@ -136,7 +168,6 @@ class PartitionDurabilityTest {
         CompletableFuture<AppendResult> leader = node.append(batch(), Acks.LEADER);
         await(node.closePartition(false));
         appended(all);
-        appended(leader);
         gate.complete(null);
     }
 

@@ -6,9 +6,9 @@ import static akkord.actors.partition.PartitionFixture.await;
 import static akkord.actors.partition.PartitionFixture.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
 import akkord.protocol.batch.RecordBatch;
+import akkord.protocol.config.Durability;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.ActorRef;
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.replication.ControllerChannel;
 import akkord.actors.partition.replication.LostRecords;
 import akkord.actors.partition.replication.Replication;
@@ -13,6 +12,7 @@ import akkord.actors.tier.Tiers;
 import akkord.persistence.log.LogBounds;
 import akkord.persistence.log.LogEnvironment;
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.config.Durability;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.controller.ControllerCommand.IsrChange;
 import akkord.protocol.controller.ControllerCommand.IsrChanged;
@@ -100,6 +100,9 @@ final class PartitionFixture implements AutoCloseable {
     volatile Duration clockSetBy = Duration.ZERO;
 
     private final LogEnvironment environment;
+
+    /** False for a node that cannot store that it acknowledges unflushed records. */
+    volatile boolean canNoteUnflushed = true;
 
     PartitionFixture(Path dataFolder, Durability durability) {
         this(dataFolder, durability, TopicId.random());
@@ -192,6 +195,12 @@ final class PartitionFixture implements AutoCloseable {
     }
 
     private final class Ledger implements LostRecords {
+
+        @Override
+        public boolean mayLoseUnflushed() {
+            return canNoteUnflushed;
+        }
+
         private final AtomicInteger count = new AtomicInteger();
 
         @Override

@@ -2,7 +2,7 @@ package akkord.actors.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.actors.partition.core.Durability;
+import akkord.protocol.config.Durability;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

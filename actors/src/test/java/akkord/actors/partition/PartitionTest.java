@@ -10,8 +10,8 @@ import static akkord.actors.partition.PartitionFixture.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorRef;
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
+import akkord.protocol.config.Durability;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.PartitionImage;

@@ -6,8 +6,8 @@ import static akkord.actors.partition.PartitionFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.actors.partition.PartitionThreads.LoopsFirst;
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
+import akkord.protocol.config.Durability;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.EventLoops;

@@ -5,8 +5,8 @@ import static akkord.actors.partition.PartitionFixture.OTHER_NODE;
 import static akkord.actors.partition.PartitionFixture.appended;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.TestBatch;
+import akkord.protocol.config.Durability;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;
 import akkord.protocol.controller.ControllerCommand.ReplicaReport;
 import akkord.protocol.metadata.PartitionImage;

@@ -2,8 +2,8 @@ package akkord.actors.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akkord.actors.partition.core.Durability;
 import akkord.protocol.batch.CopyProducer;
+import akkord.protocol.config.Durability;
 import akkord.protocol.partition.Acks;
 import akkord.protocol.partition.AppendResult;
 import akkord.protocol.partition.BatchBytes;

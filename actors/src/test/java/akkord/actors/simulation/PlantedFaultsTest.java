@@ -32,7 +32,7 @@ class PlantedFaultsTest {
      */
     private static final Map<PlantedFaults, Long> KNOWN_SEEDS = Map.of(
             PlantedFaults.of(FaultyReplicas.Fault.RETURNS_BEFORE_THE_METADATA_SAY), 18_415L,
-            PlantedFaults.of(FaultyReplicas.Fault.PROGRESS_OF_FORMER_EPOCH_COUNTS), 291L,
+            PlantedFaults.of(FaultyReplicas.Fault.PROGRESS_OF_FORMER_EPOCH_COUNTS), 1_467L,
             PlantedFaults.of(FaultyReplicas.Fault.ANSWER_COUNTS_WHEN_LESS_IS_ASKED_FOR_SINCE), 228L,
             PlantedFaults.of(SimulatedController.Fault.EPOCH_KEPT_WHEN_A_REPLICA_GOES), 5_441L,
             PlantedFaults.of(SimulatedController.Fault.WHAT_THE_LEADER_COMMITS_BY_IGNORED), 809L,

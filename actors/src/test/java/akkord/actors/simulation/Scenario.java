@@ -1,6 +1,6 @@
 package akkord.actors.simulation;
 
-import akkord.actors.partition.core.Durability;
+import akkord.protocol.config.Durability;
 
 /**
  * What stays the same through one seed.

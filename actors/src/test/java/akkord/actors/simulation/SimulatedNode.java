@@ -1,12 +1,12 @@
 package akkord.actors.simulation;
 
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.FaultyReplicas;
 import akkord.actors.partition.core.ReplicaCore;
 import akkord.actors.partition.core.ReplicaEffect;
 import akkord.actors.partition.core.ReplicaEvent;
 import akkord.actors.partition.core.ReplicaTimes;
 import akkord.protocol.config.CleanupPolicy;
+import akkord.protocol.config.Durability;
 import akkord.protocol.controller.ControllerCommand.AlterPartitionsResult;
 import akkord.protocol.controller.ControllerCommand.RegisterNode;
 import akkord.protocol.controller.ControllerCommand.ReplicaNews;

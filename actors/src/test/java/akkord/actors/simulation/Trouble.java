@@ -1,7 +1,7 @@
 package akkord.actors.simulation;
 
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.core.ReplicaState;
+import akkord.protocol.config.Durability;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.AlterReassignments;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;

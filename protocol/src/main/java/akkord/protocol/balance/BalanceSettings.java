@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  *
  * @param tolerance a fraction of the average
  * @param leadersReturn {@code auto.leader.rebalance.enable}
- * @param safeReplicas {@link BrokerSettings#safeReplicationFactor}
+ * @param safeReplicas {@link BrokerSettings#defaultReplicationFactor}
  */
 public record BalanceSettings(
         boolean enabled,
@@ -47,7 +47,7 @@ public record BalanceSettings(
                 now.integer("balance.moves.per.node"),
                 now.integer("balance.tolerance.percent") / 100.0,
                 now.flag("auto.leader.rebalance.enable"),
-                now.safeReplicationFactor());
+                now.defaultReplicationFactor());
     }
 
     private static Set<Integer> ids(String list) {

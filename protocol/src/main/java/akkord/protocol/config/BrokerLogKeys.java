@@ -22,8 +22,8 @@ final class BrokerLogKeys {
             key(
                             "default.replication.factor",
                             INT,
-                            "1",
-                            "Replicas of each partition of a new topic that does not say how many.")
+                            "3",
+                            "Replicas of each partition of a new topic that does not say how many. In a smaller cluster it has one on each node, and gains the others as nodes join.")
                     .between(1, 32_767)
                     .inEffect(),
             key(
@@ -35,10 +35,10 @@ final class BrokerLogKeys {
             key("delete.topic.enable", BOOLEAN, "true", "Whether topics can be deleted.")
                     .inEffect(),
             key(
-                            "min.insync.replicas",
+                            MinInSync.KEY,
                             INT,
-                            "1",
-                            "Default of a topic's `min.insync.replicas`: replicas in sync for acks=all to be accepted.")
+                            null,
+                            "Default of a topic's `min.insync.replicas`: replicas in sync for acks=all to be accepted. Unset: a majority of three replicas or more, otherwise 1.")
                     .atLeast(1)
                     .inEffect()
                     .changeable(),

@@ -17,9 +17,6 @@ public final class BrokerSettings {
     /** Every setting at its default. */
     public static final BrokerSettings DEFAULTS = of(Map.of());
 
-    private static final String REPLICATION_FACTOR = "default.replication.factor";
-    private static final int SAFE_REPLICAS = 3;
-
     private final Map<String, String> set;
 
     private BrokerSettings(Map<String, String> set) {
@@ -33,20 +30,7 @@ public final class BrokerSettings {
      *     what is expected; for an unknown key the nearest known one
      */
     public static BrokerSettings from(Config block) {
-        Map<String, String> settings =
-                FlatConfig.read(block, name -> BrokerConfigSchema.key(name).map(ConfigKey::defaultText));
-        if (!givesReplicationFactor(block)) settings.remove(REPLICATION_FACTOR);
-        return of(settings);
-    }
-
-    /** Tells an operator's 1 from the 1 in reference.conf, which {@link #safeReplicationFactor} treats differently. */
-    private static boolean givesReplicationFactor(Config block) {
-        return block.root().containsKey(REPLICATION_FACTOR)
-                || (block.hasPath(REPLICATION_FACTOR)
-                        && !"reference.conf"
-                                .equals(block.getValue(REPLICATION_FACTOR)
-                                        .origin()
-                                        .resource()));
+        return of(FlatConfig.read(block, name -> BrokerConfigSchema.key(name).map(ConfigKey::defaultText)));
     }
 
     /** Like {@link #from}, for text values by Kafka's setting name. */
@@ -80,12 +64,12 @@ public final class BrokerSettings {
     }
 
     public int defaultReplicationFactor() {
-        return integer(REPLICATION_FACTOR);
+        return integer("default.replication.factor");
     }
 
-    /** For durable queues and the topics that Akkord creates for itself: three, unless the operator has set a default. */
-    public int safeReplicationFactor() {
-        return set.containsKey(REPLICATION_FACTOR) ? defaultReplicationFactor() : SAFE_REPLICAS;
+    /** {@link MinInSync#UNSET} unless the operator has set it. */
+    public int minInsyncReplicas() {
+        return text(MinInSync.KEY) == null ? MinInSync.UNSET : integer(MinInSync.KEY);
     }
 
     public boolean autoCreateTopics() {

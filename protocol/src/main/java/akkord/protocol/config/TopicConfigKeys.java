@@ -18,6 +18,10 @@ final class TopicConfigKeys {
     private static final String FOREVER = Long.toString(Long.MAX_VALUE);
 
     static final List<ConfigKey> ALL = List.of(
+            key(Durability.KEY, STRING, null, """
+                    When a replica counts a record as written: with `disk` once it is flushed, so that it survives a power \
+                    failure; with `page-cache` once the operating system has it. Unset: as the node's setting of this name, \
+                    which is `disk` by default. Akkord's own.""").oneOf("disk", "page-cache").inEffect(),
             key("akkord.queue", STRING, null, """
                     Makes the topic a durable work queue, and holds the queue's name and options, as in \
                     `name=orders&ttl-ms=60000`. Change it with `akkord queue alter`. Akkord's own.""").inEffect(),
@@ -79,8 +83,8 @@ final class TopicConfigKeys {
                     .atLeast(0)
                     .from("log.segment.delete.delay.ms"),
             key("flush.messages", LONG, FOREVER, """
-                    Force written records to disk after this many. Normally left alone: replication, or \
-                    `akkord.durability = disk`, is what keeps acknowledged records.""")
+                    Force written records to disk after this many. Matters only with \
+                    `akkord.durability = page-cache`: otherwise every write is flushed.""")
                     .atLeast(1)
                     .from("log.flush.interval.messages")
                     .inEffect(),
@@ -168,11 +172,9 @@ final class TopicConfigKeys {
                     .atLeast(0)
                     .from("log.cleaner.min.compaction.lag.ms")
                     .inEffect(),
-            key("min.insync.replicas", INT, "1", """
-                    How many replicas must be in sync for a produce request with acks=all to be accepted.""")
-                    .atLeast(1)
-                    .from("min.insync.replicas")
-                    .inEffect(),
+            key(MinInSync.KEY, INT, null, """
+                    How many replicas must be in sync for records to be committed, and for a produce request with acks=all \
+                    to be accepted. Unset: a majority of three replicas or more, otherwise 1.""").atLeast(1).from(MinInSync.KEY).inEffect(),
             key("preallocate", BOOLEAN, "false", "Whether a new segment's file is given its full size on disk at once.")
                     .from("log.preallocate"),
             key(

@@ -57,6 +57,14 @@ public final class TopicConfigSchema {
         return brokerName == null ? key.defaultText() : node.topicDefault(brokerName);
     }
 
+    /** As the other {@code effectiveText}, with the default that depends on the topic's replicas. Kafka's tools need a number there. */
+    public static @Nullable String effectiveText(
+            ConfigKey key, Map<String, String> overrides, BrokerSettings node, int replicationFactor) {
+        String text = effectiveText(key, overrides, node);
+        if (text != null || !key.name().equals(MinInSync.KEY)) return text;
+        return Integer.toString(MinInSync.of(MinInSync.UNSET, replicationFactor));
+    }
+
     private static Optional<String> problem(String name, String value) {
         ConfigKey key = KEYS.get(name);
         return key == null ? Optional.of(NAMES.sentence("topic setting", name)) : key.whyNot(value);

@@ -1,5 +1,7 @@
 package akkord.protocol.config;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The effective settings of one topic on one node: the topic's own over the node's defaults, from {@link
  * TopicConfigSchema#resolve}. Sizes are in bytes, times in milliseconds.
@@ -9,7 +11,9 @@ package akkord.protocol.config;
  * @param maxMessageBytes of one batch as sent
  * @param compressionLevel on the scale of the codec that {@code compressionType} names; 0 for one without levels
  * @param maxDecompressedRecordBytes of one record, where the broker decompresses
+ * @param minInsyncReplicas may be {@link MinInSync#UNSET}, except in a replica's assignment
  * @param isQueue whether the topic stores a durable queue
+ * @param durability null if the node's applies
  */
 public record TopicSettings(
         int segmentBytes,
@@ -35,7 +39,8 @@ public record TopicSettings(
         boolean preallocate,
         Compaction compaction,
         Tiering tiering,
-        boolean isQueue) {
+        boolean isQueue,
+        @Nullable Durability durability) {
 
     /** The setting that defines a queue. */
     public static final String QUEUE_KEY = "akkord.queue";
@@ -91,7 +96,8 @@ public record TopicSettings(
                 preallocate,
                 compaction,
                 Tiering.OFF,
-                false);
+                false,
+                null);
     }
 
     /**

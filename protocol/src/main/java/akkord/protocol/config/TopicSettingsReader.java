@@ -36,7 +36,7 @@ final class TopicSettingsReader {
                 compression,
                 compressionLevel(compression),
                 integer("max.decompressed.message.bytes"),
-                integer("min.insync.replicas"),
+                overrides.containsKey(MinInSync.KEY) ? integer(MinInSync.KEY) : node.minInsyncReplicas(),
                 cleanupPolicy(),
                 flag("unclean.leader.election.enable"),
                 number("flush.messages"),
@@ -45,7 +45,8 @@ final class TopicSettingsReader {
                 flag("preallocate"),
                 compaction(),
                 tiering(),
-                overrides.containsKey(TopicSettings.QUEUE_KEY)));
+                overrides.containsKey(TopicSettings.QUEUE_KEY),
+                overrides.containsKey(Durability.KEY) ? Durability.of(text(Durability.KEY)) : null));
     }
 
     /** A mirrored topic has no retention of its own: its log start follows the source's. */

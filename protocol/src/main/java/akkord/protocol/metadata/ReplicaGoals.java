@@ -5,24 +5,16 @@ import akkord.protocol.config.TopicSettings;
 import java.util.List;
 import java.util.Map;
 
-/** How many replicas durable queues and the topics that Akkord creates for itself should have. */
+/** How many replicas a topic gains as the cluster grows. */
 public final class ReplicaGoals {
 
     private ReplicaGoals() {}
-
-    /** The replicas of a new topic that should have {@code wanted}: as many as there are nodes that are not down, if that is fewer. */
-    public static int atCreation(int wanted, MetadataImage image) {
-        long nodes = image.nodes().values().stream()
-                .filter(node -> node.status() != NodeStatus.DOWN)
-                .count();
-        return (int) Math.max(1, Math.min(wanted, nodes));
-    }
 
     /**
      * The replicas that the topic's partitions gain as nodes join; 0 if they keep those that they have. Queues and internal topics need no
      * recorded goal, so those of earlier versions and of restores gain replicas too.
      *
-     * @param safeFactor {@link akkord.protocol.config.BrokerSettings#safeReplicationFactor}
+     * @param safeFactor {@link akkord.protocol.config.BrokerSettings#defaultReplicationFactor}
      */
     public static int of(TopicImage topic, Map<String, TopicImage> all, int safeFactor) {
         if (topic.replicasWanted() > 0) return topic.replicasWanted();

@@ -1,5 +1,6 @@
 package akkord.protocol.metadata;
 
+import akkord.protocol.config.MinInSync;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,7 +21,7 @@ public record StopRisk(String reason, boolean isTransient) {
      * All reasons for which stopping that node would refuse writes with {@code acks=all}, prolong such a refusal, or halt the journal.
      *
      * @param voters of the journal
-     * @param minInSync a topic's {@code min.insync.replicas}
+     * @param minInSync a topic's {@code min.insync.replicas}, or {@link MinInSync#UNSET}
      */
     public static List<StopRisk> of(
             int node, MetadataImage image, Set<Integer> voters, ToIntFunction<TopicImage> minInSync) {
@@ -49,7 +50,7 @@ public record StopRisk(String reason, boolean isTransient) {
         for (int number = 0; number < topic.partitions().size(); number++) {
             PartitionImage partition = topic.partitions().get(number);
             if (!partition.hasLeader() || !partition.replicas().contains(node)) continue;
-            int needed = partition.leastInSync(minInSync);
+            int needed = partition.leastInSync(MinInSync.of(minInSync, partition.replicationFactor()));
             int left = othersUp(image, partition.inSyncReplicas(), node);
             if (left >= needed) continue;
             int leftAtBest = partition.replicas().size() - 1;

@@ -140,6 +140,14 @@ public record TopicImage(
                 tableChanges);
     }
 
+    /** The replicas of the partition that has the fewest, without those that a move adds. */
+    public int replicationFactor() {
+        return partitions.stream()
+                .mapToInt(PartitionImage::replicationFactor)
+                .min()
+                .orElse(0);
+    }
+
     public TopicImage withReplicasWanted(int count) {
         return new TopicImage(
                 name,

@@ -4,7 +4,7 @@ package akkord.protocol.partition;
 public enum Acks {
     /** Nothing: answered before it is written. */
     NONE,
-    /** The leader's log. */
+    /** The leader's log, without a flush. */
     LEADER,
     /** Every in-sync replica. */
     ALL

@@ -32,7 +32,6 @@ class KafkaTopicDefaultsTest {
             message.timestamp.type                  | STRING  | CreateTime
             min.cleanable.dirty.ratio               | DOUBLE  | 0.5
             min.compaction.lag.ms                   | LONG    | 0
-            min.insync.replicas                     | INT     | 1
             preallocate                             | BOOLEAN | false
             remote.log.copy.disable                 | BOOLEAN | false
             remote.log.delete.on.disable            | BOOLEAN | false

@@ -59,7 +59,7 @@ class TopicConfigSchemaTest {
     @Test
     void everyTopicSettingCanBeResolvedFromItsOwnDefault() {
         Map<String, String> all = TopicConfigSchema.keys().stream()
-                .filter(key -> !key.name().equals(TopicSettings.QUEUE_KEY))
+                .filter(key -> key.defaultText() != null)
                 .collect(java.util.stream.Collectors.toMap(ConfigKey::name, key -> String.valueOf(key.defaultText())));
 
         assertThat(TopicConfigSchema.validate(all)).isEmpty();

@@ -73,8 +73,8 @@ public record LastProcess(
         return new LastProcess(incarnation, recordsId, boot, fromDisk, stoppedWell, true);
     }
 
-    public LastProcess withAllOnDisk() {
-        return new LastProcess(incarnation, recordsId, boot, true, stoppedWell, logsWhole);
+    public LastProcess withFromDisk(boolean allFlushed) {
+        return new LastProcess(incarnation, recordsId, boot, allFlushed, stoppedWell, logsWhole);
     }
 
     /** Marks the logs so that the next process checks each of them as after a power loss. */

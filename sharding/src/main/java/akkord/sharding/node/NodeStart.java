@@ -7,7 +7,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akkord.actors.partition.PartitionContext;
 import akkord.actors.partition.PartitionRegistry;
 import akkord.actors.partition.PartitionSettings;
-import akkord.actors.partition.core.Durability;
 import akkord.actors.partition.replication.Replication;
 import akkord.actors.partition.storage.SegmentLogs;
 import akkord.persistence.folders.NodeLogs;
@@ -16,6 +15,7 @@ import akkord.persistence.journal.ReplicatedJournal;
 import akkord.persistence.log.KeyFilters;
 import akkord.persistence.store.ObjectStore;
 import akkord.protocol.config.BrokerSettings;
+import akkord.protocol.config.Durability;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.event.ClusterEvents;
@@ -656,7 +656,7 @@ final class NodeStart {
                         Version.TEXT,
                         NodeStatus.UP)
                 .withListeners(listeners.registered())
-                .withMinInsyncReplicas(broker.integer("min.insync.replicas"));
+                .withMinInsyncReplicas(broker.minInsyncReplicas());
     }
 
     private void closeUnowned(CompletableFuture<NodeLogs> logs) {

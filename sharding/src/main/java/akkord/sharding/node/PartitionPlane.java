@@ -75,7 +75,7 @@ final class PartitionPlane {
                 Reconciliation.create(
                         settings.nodeId(),
                         settings.bounds().reconcileInFlightMax(),
-                        context.brokerSettings().file().integer("min.insync.replicas"),
+                        context.brokerSettings().file().minInsyncReplicas(),
                         region,
                         context.registry(),
                         requested,

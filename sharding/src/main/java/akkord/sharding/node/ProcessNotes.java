@@ -11,15 +11,19 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Maintains {@link LastProcess} in the data folder: when this process starts serving, loses records, and stops cleanly.
  */
 final class ProcessNotes implements LostRecords {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessNotes.class);
+
     private final Path folder;
     /** Whether this process acknowledges only what is flushed. */
-    private final boolean fromDisk;
+    private volatile boolean fromDisk;
 
     private final @Nullable LastProcess former;
     private final String incarnation;
@@ -76,7 +80,7 @@ final class ProcessNotes implements LostRecords {
     /** Notes that every log has been flushed once, so that a power loss can no longer lose acknowledged records. */
     synchronized void isOnDisk() {
         LastProcess now = current;
-        if (now != null && fromDisk) write(now.withAllOnDisk());
+        if (now != null && fromDisk) write(now.withFromDisk(true));
     }
 
     /**
@@ -93,6 +97,20 @@ final class ProcessNotes implements LostRecords {
     synchronized void logsAreWhole() {
         LastProcess now = current;
         if (now != null && !folderWasAway && !now.logsWhole()) write(now.withLogsWhole());
+    }
+
+    @Override
+    public synchronized boolean mayLoseUnflushed() {
+        LastProcess now = current;
+        try {
+            if (now != null && now.fromDisk()) write(now.withFromDisk(false));
+        } catch (StartFailedException unwritable) {
+            LOG.warn(
+                    "a topic with akkord.durability = page-cache is flushed all the same: {}", unwritable.getMessage());
+            return false;
+        }
+        fromDisk = false;
+        return true;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package akkord.sharding.reconcile;
 
 import akkord.protocol.config.LiveSettings;
+import akkord.protocol.config.MinInSync;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirroredTopic;
@@ -37,8 +38,6 @@ final class Reconciler {
         record CloseReplica(ReplicaId replica, TopicPartition partition, boolean deleteFiles) implements Action {}
     }
 
-    private static final String MIN_IN_SYNC = "min.insync.replicas";
-
     private final int nodeId;
     private final int openingMax;
     private final int minInSync;
@@ -57,7 +56,7 @@ final class Reconciler {
 
     /**
      * @param openingMax how many replicas may be opening at a time; the others wait
-     * @param minInSync {@code min.insync.replicas} from this node's config file
+     * @param minInSync {@code min.insync.replicas} from this node's config file, or {@link MinInSync#UNSET}
      */
     Reconciler(int nodeId, int openingMax, int minInSync) {
         this.minInSync = minInSync;
@@ -70,7 +69,7 @@ final class Reconciler {
      * without a free slot are returned later by {@link #opened}. An update of an assigned replica needs no slot.
      */
     List<Action> reconcile(MetadataImage image) {
-        boolean changesAll = !minInSync(image).equals(minInSync(reconciled));
+        boolean changesAll = minInSync(image) != minInSync(reconciled);
         Map<ReplicaId, Assign> before = wanted(reconciled, changesAll ? MetadataImage.EMPTY : image);
         Map<ReplicaId, Assign> wanted = wanted(image, changesAll ? MetadataImage.EMPTY : reconciled);
         reconciled = image;
@@ -174,14 +173,22 @@ final class Reconciler {
     @SuppressWarnings("ReferenceEquality") // a delta keeps the objects of unchanged topics
     private Map<ReplicaId, Assign> wanted(MetadataImage image, MetadataImage except) {
         Map<ReplicaId, Assign> wanted = new LinkedHashMap<>();
-        Map<String, String> defaults = Map.of(MIN_IN_SYNC, minInSync(image));
+        int ofNode = minInSync(image);
+        // By the number of replicas. Most topics have no settings of their own, and then share these maps.
+        Map<Integer, Map<String, String>> defaults = new HashMap<>();
         for (TopicImage topic : image.topics().values()) {
             if (except.topics().get(topic.name()) == topic) continue;
             List<PartitionImage> partitions = topic.partitions();
-            Map<String, String> config = over(over(defaults, topic.config()), mirror(topic));
+            Map<Integer, Map<String, String>> configs = new HashMap<>();
             for (int number = 0; number < partitions.size(); number++) {
                 PartitionImage partition = partitions.get(number);
                 if (!partition.replicas().contains(nodeId)) continue;
+                Map<String, String> inherited = defaults.computeIfAbsent(
+                        partition.replicationFactor(),
+                        replicas -> Map.of(MinInSync.KEY, Integer.toString(MinInSync.of(ofNode, replicas))));
+                Map<String, String> config = configs.computeIfAbsent(
+                        partition.replicationFactor(),
+                        replicas -> over(over(inherited, topic.config()), mirror(topic)));
                 wanted.put(
                         new ReplicaId(nodeId, topic.id(), number),
                         new Assign(new TopicPartition(topic.name(), number), topic.id(), partition, config));
@@ -194,10 +201,13 @@ final class Reconciler {
      * The setting travels with each assignment. A leader that applied a lower value before it learned of its successor
      * could commit records that the successor lacks.
      */
-    private String minInSync(MetadataImage image) {
+    private int minInSync(MetadataImage image) {
         Map<String, String> ofAll = image.nodeConfig().getOrDefault(LiveSettings.ALL_NODES, Map.of());
-        String otherwise = ofAll.getOrDefault(MIN_IN_SYNC, Integer.toString(minInSync));
-        return image.nodeConfig().getOrDefault(nodeId, Map.of()).getOrDefault(MIN_IN_SYNC, otherwise);
+        String otherwise = ofAll.getOrDefault(MinInSync.KEY, Integer.toString(minInSync));
+        return Integer.parseInt(image.nodeConfig()
+                .getOrDefault(nodeId, Map.of())
+                .getOrDefault(MinInSync.KEY, otherwise)
+                .trim());
     }
 
     private static Map<String, String> mirror(TopicImage topic) {

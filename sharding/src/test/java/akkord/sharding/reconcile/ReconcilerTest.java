@@ -2,6 +2,7 @@ package akkord.sharding.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.config.MinInSync;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
@@ -14,7 +15,10 @@ import akkord.sharding.reconcile.Reconciler.Action.CloseReplica;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReconcilerTest {
 
@@ -72,6 +76,18 @@ class ReconcilerTest {
                         1, Map.of("min.insync.replicas", "1"),
                         2, Map.of("min.insync.replicas", "4"))))
                 .isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 1", "3, 2", "4, 3", "5, 3"})
+    void byDefaultAMajorityOfThreeReplicasOrMoreMustBeInSync(int replicas, String needed) {
+        List<Integer> nodes = IntStream.rangeClosed(1, replicas).boxed().toList();
+        MetadataImage image = image(topic("orders", ORDERS, new PartitionImage(1, 0, 0, nodes, nodes)));
+
+        AssignReplica assign = (AssignReplica)
+                new Reconciler(1, 10, MinInSync.UNSET).reconcile(image).get(0);
+
+        assertThat(assign.assign().config()).containsEntry(MinInSync.KEY, needed);
     }
 
     private String minInSync(Map<Integer, Map<String, String>> nodeConfig) {

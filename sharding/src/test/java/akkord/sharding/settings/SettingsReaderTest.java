@@ -37,7 +37,7 @@ class SettingsReaderTest {
         assertThat(settings.host()).isEqualTo("127.0.0.1");
         assertThat(settings.advertisedHost()).isEqualTo("127.0.0.1");
         assertThat(settings.grpcPort()).isEqualTo(8080);
-        assertThat(settings.flushBeforeAck()).isFalse();
+        assertThat(settings.flushBeforeAck()).isTrue();
         assertThat(settings.controllerRole()).isTrue();
         assertThat(settings.join()).isEmpty();
     }

@@ -44,6 +44,10 @@ final class MeantDifferences {
                     ALL_OF_A_NODE,
                     ".*/configs\\[socket\\.listen\\.backlog\\.size\\]/value",
                     "with Kafka's 50, clients that connect at once wait a second each"),
+            new Meant(
+                    ALL_OF_A_NODE,
+                    ".*/configs\\[(default\\.replication\\.factor|min\\.insync\\.replicas)\\]/value",
+                    "Akkord's defaults are three replicas, and a majority of them in sync"),
             new Meant("log folders", ".*/partitionSize", "records that were deleted take no space any more"),
             new Meant(
                     ANY,

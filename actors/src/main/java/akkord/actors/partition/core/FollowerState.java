@@ -8,6 +8,7 @@ import akkord.actors.partition.core.ReplicaEffect.TruncateTo;
 import akkord.actors.partition.core.ReplicaEvent.Diverged;
 import akkord.actors.partition.core.ReplicaEvent.OutOfRange;
 import akkord.actors.partition.core.ReplicaEvent.Replicated;
+import akkord.protocol.config.Durability;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.PartitionView.Role;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class FollowerState {
 
     private final int nodeId;
-    private final Durability durability;
     private final ReplicaTimes times;
     private final ReplicationRules rules;
 
@@ -43,9 +43,8 @@ final class FollowerState {
     private long notBeforeMillis = Long.MIN_VALUE;
     private int failures;
 
-    FollowerState(int nodeId, Durability durability, ReplicaTimes times, ReplicationRules rules) {
+    FollowerState(int nodeId, ReplicaTimes times, ReplicationRules rules) {
         this.nodeId = nodeId;
-        this.durability = durability;
         this.times = times;
         this.rules = rules;
     }
@@ -87,6 +86,7 @@ final class FollowerState {
     void follow(
             ReplicaState state,
             boolean mayFollow,
+            Durability durability,
             CompactionProgress compaction,
             long nowMillis,
             List<ReplicaEffect> effects) {

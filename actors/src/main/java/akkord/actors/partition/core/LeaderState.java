@@ -156,7 +156,8 @@ final class LeaderState {
         List<Integer> recorded = state.inSyncReplicas();
         for (int node : state.image().replicas()) {
             boolean isIn = recorded.contains(node);
-            if (node == nodeId || (isIn ? keepsUp(node, state, nowMillis) : mayJoin(node, state))) wanted.add(node);
+            if (node == nodeId || (isIn ? keepsUp(node, state, nowMillis) : mayJoin(node, state, nowMillis)))
+                wanted.add(node);
         }
         return wanted;
     }
@@ -171,13 +172,14 @@ final class LeaderState {
     }
 
     /**
-     * A follower must also have deleted the records that the leader has deleted, or it would restore them as the next
-     * leader.
+     * Whether a follower may join: it has fetched recently and keeps up, so that the next proposal does not remove it again. It must
+     * also have deleted the records that the leader has deleted, or it would restore them as the next leader.
      */
-    private boolean mayJoin(int node, ReplicaState state) {
+    private boolean mayJoin(int node, ReplicaState state, long nowMillis) {
         FollowerProgress follower = followers.get(node);
         return follower != null
-                && follower.isKnown()
+                && isActive(follower, nowMillis)
+                && keepsUp(node, state, nowMillis)
                 && follower.logStart() >= state.logStartOffset()
                 && !proposals.mayOnlyShrink()
                 && rules.mayJoin(follower.logEnd(), state.highWatermark(), epochStartOffset);

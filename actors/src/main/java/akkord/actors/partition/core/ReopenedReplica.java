@@ -16,7 +16,6 @@ final class ReopenedReplica {
     private static final int NEVER = Integer.MAX_VALUE;
 
     private final int nodeId;
-    private final Durability durability;
     private final long retryMillis;
     private final ReplicationRules rules;
 
@@ -30,19 +29,20 @@ final class ReopenedReplica {
     /** The partition epoch of the controller's answer, from which on the replica takes part again. */
     private int answeredEpoch = NEVER;
 
-    ReopenedReplica(int nodeId, Durability durability, ReplicaTimes times, ReplicationRules rules) {
+    ReopenedReplica(int nodeId, ReplicaTimes times, ReplicationRules rules) {
         this.nodeId = nodeId;
-        this.durability = durability;
         this.retryMillis = times.isrRetryMillis();
         this.rules = rules;
     }
 
-    /** @param before the replica's state when its log was closed */
-    void opened(ReplicaState before, ReplicaEvent.LogOpened log) {
+    /**
+     * @param before the replica's state when its log was closed
+     * @param counted the offset up to which it had counted records as written
+     */
+    void opened(ReplicaState before, ReplicaEvent.LogOpened log, long counted) {
         boolean again = openedBefore && !rules.mayLeadOnWhenReopened();
         openedBefore = true;
         if (!again) return;
-        long counted = durability == Durability.DISK ? before.flushedOffset() : before.logEndOffset();
         // An earlier loss still counts if the controller has not confirmed it.
         losses = log.logEndOffset() < counted || (pending && losses);
         await(Math.max(epochBefore, before.leaderEpoch()));

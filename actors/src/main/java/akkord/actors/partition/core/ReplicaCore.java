@@ -28,6 +28,7 @@ import akkord.actors.partition.core.ReplicaEvent.StoppedServing;
 import akkord.actors.partition.core.ReplicaEvent.TimePassed;
 import akkord.actors.partition.core.ReplicaEvent.Wrote;
 import akkord.protocol.config.CleanupPolicy;
+import akkord.protocol.config.Durability;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicPartition;
@@ -56,14 +57,12 @@ public final class ReplicaCore {
 
     private final int nodeId;
     private final TopicPartition partition;
-    private final Durability durability;
+    private final Durability durabilityOfNode;
     private final int ackWaitersMax;
     private final ReplicaTimes times;
     private final ReplicationRules rules;
 
-    /** Appends that wait only for this node's disk, and those that wait for all in-sync replicas. */
-    private final AckWaiters untilDurableHere = new AckWaiters();
-
+    /** Appends that wait for all in-sync replicas. */
     private final AckWaiters untilHighWatermark = new AckWaiters();
 
     private final DeletionWaiters deletions = new DeletionWaiters();
@@ -75,8 +74,12 @@ public final class ReplicaCore {
     private final ReplicaCompaction compaction;
     private final CopyFlush copyFlush;
 
+    private Durability durability;
     private ReplicaState state;
     private @Nullable LeaderState leader;
+    /** Whether the durability has been page-cache at any time since the log was opened. */
+    private boolean countedUnflushed;
+
     private boolean flushing;
     private boolean cutOff;
     private boolean compacts;
@@ -105,12 +108,13 @@ public final class ReplicaCore {
             ReplicationRules rules) {
         this.nodeId = nodeId;
         this.partition = partition;
+        this.durabilityOfNode = durability;
         this.durability = durability;
         this.ackWaitersMax = ackWaitersMax;
         this.times = times;
         this.rules = rules;
-        this.follower = new FollowerState(nodeId, durability, times, rules);
-        this.reopened = new ReopenedReplica(nodeId, durability, times, rules);
+        this.follower = new FollowerState(nodeId, times, rules);
+        this.reopened = new ReopenedReplica(nodeId, times, rules);
         this.damaged = new DamagedReplica(nodeId, times, rules);
         this.compaction = new ReplicaCompaction(nodeId, rules);
         this.copyFlush = new CopyFlush(nodeId);
@@ -136,6 +140,12 @@ public final class ReplicaCore {
         at = Math.min(at, reopened.wakeAtMillis(nowMillis));
         at = Math.min(at, damaged.wakeAtMillis(nowMillis));
         return leader == null ? at : Math.min(at, leader.wakeAtMillis(state, nowMillis));
+    }
+
+    /** Sets the topic's {@code akkord.durability}; null for the node's. Applies from the next event. */
+    public void durability(@Nullable Durability ofTopic) {
+        countedUnflushed |= durability == Durability.PAGE_CACHE;
+        durability = ofTopic == null ? durabilityOfNode : ofTopic;
     }
 
     /** Sets {@code flush.messages} and {@code flush.ms}. Applies from the next event. */
@@ -174,7 +184,7 @@ public final class ReplicaCore {
 
     /** Whether the limit of appends waiting for acknowledgement is reached. */
     public boolean isCrowded() {
-        return untilDurableHere.size() + untilHighWatermark.size() >= ackWaitersMax;
+        return untilHighWatermark.size() >= ackWaitersMax;
     }
 
     /** Whether an accepted proposal may be applied now. If not, it is applied when it arrives with the metadata. */
@@ -214,7 +224,7 @@ public final class ReplicaCore {
                 && leader.isAnyFetching(state.image().eligibleLeaderReplicas(), nowMillis);
         damaged.report(state, hasSuccessor, nowMillis, effects);
         boolean mayFollow = reopened.takesPart() && damaged.mayFollow() && !copyFlush.isDue(state, nowMillis);
-        follower.follow(state, mayFollow, compaction.own(), nowMillis, effects);
+        follower.follow(state, mayFollow, durability, compaction.own(), nowMillis, effects);
         reopened.report(state, nowMillis, effects);
         return effects;
     }
@@ -246,7 +256,8 @@ public final class ReplicaCore {
         follower.reset();
         copyFlush.reset();
         compaction.logChanged();
-        reopened.opened(state, opened);
+        reopened.opened(state, opened, countedUnflushed ? state.logEndOffset() : durableHere());
+        countedUnflushed = false;
         state = state.opened(opened);
     }
 
@@ -321,17 +332,21 @@ public final class ReplicaCore {
         state = state.withLogEnd(wrote.logEndOffset(), state.leaderEpoch());
         for (WrittenAppend append : wrote.appends()) {
             // without acknowledgement, the producer was answered before the write
-            if (append.acks() == Acks.LEADER && !state.isOnlyReplicaThatMoves()) untilDurableHere.add(append);
-            else if (append.acks() != Acks.NONE) untilHighWatermark.add(append);
+            if (waitsForCommit(append)) untilHighWatermark.add(append);
+            else if (append.acks() != Acks.NONE) effects.add(appended(append));
         }
         advance(effects);
     }
 
     private void onRepeated(WrittenAppend append, List<ReplicaEffect> effects) {
-        if (append.acks() == Acks.NONE) effects.add(appended(append));
-        else if (append.acks() == Acks.LEADER && !state.isOnlyReplicaThatMoves()) untilDurableHere.addRepeated(append);
-        else untilHighWatermark.addRepeated(append);
+        if (waitsForCommit(append)) untilHighWatermark.addRepeated(append);
+        else effects.add(appended(append));
         advance(effects);
+    }
+
+    /** With acks=1 an append waits for no other replica and no disk. */
+    private boolean waitsForCommit(WrittenAppend append) {
+        return append.acks() == Acks.ALL || (append.acks() == Acks.LEADER && state.isOnlyReplicaThatMoves());
     }
 
     private void onReplicated(Replicated replicated, List<ReplicaEffect> effects) {
@@ -400,7 +415,6 @@ public final class ReplicaCore {
         long before = state.highWatermark();
         long after = leader.committed(state, durableHere());
         if (after != before) state = state.withHighWatermark(after);
-        untilDurableHere.takeBelow(durableHere(), this::appended, effects);
         if (state.isUnderMinInsync()) untilHighWatermark.refuseAll(refusals().notEnoughAfterAppend(), effects);
         else
             untilHighWatermark.takeBelow(rules.acknowledgedBelow(after, state.logEndOffset()), this::appended, effects);
@@ -440,7 +454,6 @@ public final class ReplicaCore {
     }
 
     private void refuseWaiters(Refusal why, List<ReplicaEffect> effects) {
-        untilDurableHere.refuseAll(why, effects);
         untilHighWatermark.refuseAll(why, effects);
     }
 }

@@ -1,6 +1,7 @@
 package akkord.actors.partition.core;
 
 import akkord.actors.partition.core.ReplicaEvent.Diverged;
+import akkord.protocol.config.Durability;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.FetchPosition;

@@ -19,6 +19,11 @@ public interface LostRecords {
 
         @Override
         public void countsNoMore(TopicPartition partition) {}
+
+        @Override
+        public boolean mayLoseUnflushed() {
+            return true;
+        }
     };
 
     /**
@@ -33,4 +38,10 @@ public interface LostRecords {
 
     /** The controller no longer relies on this node's replica, so its losses are irrelevant. Called from any thread. */
     void countsNoMore(TopicPartition partition);
+
+    /**
+     * Notes that a replica is about to count unflushed records as written, so that the node does not claim to have all its records
+     * after a power failure. Returns false if that could not be stored. Called from any thread.
+     */
+    boolean mayLoseUnflushed();
 }

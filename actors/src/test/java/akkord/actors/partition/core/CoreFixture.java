@@ -1,6 +1,7 @@
 package akkord.actors.partition.core;
 
 import akkord.actors.partition.core.ReplicaEffect.ProposeIsr;
+import akkord.protocol.config.Durability;
 import akkord.protocol.controller.ControllerCommand.InSyncMember;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.TopicPartition;

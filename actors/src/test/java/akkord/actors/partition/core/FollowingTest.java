@@ -12,6 +12,7 @@ import akkord.actors.partition.core.ReplicaEffect.RestartAt;
 import akkord.actors.partition.core.ReplicaEffect.StopFollowing;
 import akkord.actors.partition.core.ReplicaEffect.TruncateTo;
 import akkord.protocol.config.CleanupPolicy;
+import akkord.protocol.config.Durability;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.FetchPosition;
 import akkord.protocol.partition.LogReader.EpochEnd;

@@ -5,6 +5,7 @@ import static akkord.actors.partition.core.CoreFixture.RETRY_MILLIS;
 import static akkord.actors.partition.core.CoreFixture.opened;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.config.Durability;
 import akkord.protocol.controller.ControllerCommand.InSyncMember;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.metadata.PartitionImage;
@@ -101,6 +102,37 @@ class LeadingTest {
         assertThat(replica.proposed()).isEmpty();
         replica.on(new ReplicaEvent.FollowerFetched(3, 7, 0, 3, 0));
         assertThat(replica.proposal()).contains(new InSyncMember(3, 7));
+    }
+
+    /** Nothing is committed while too few are in sync, so such followers stay at the high watermark. */
+    @Test
+    void followersThatNoLongerFetchOrAppendStayOutOfSync() {
+        replica.leads(0, 1, 2, 3);
+        replica.fetched(2, 0);
+        replica.fetched(3, 0);
+        replica.wrote(0, 3, Acks.ALL);
+        replica.passes(CoreFixture.LAG_MILLIS);
+        assertThat(replica.proposed()).containsExactly(1);
+
+        replica.leads(0, 1);
+        assertThat(replica.proposed()).as("without a fetch").isEmpty();
+        replica.fetched(2, 0);
+        assertThat(replica.proposed()).as("with a fetch that shows no progress").isEmpty();
+        replica.fetched(2, 3);
+        assertThat(replica.proposed()).containsExactly(1, 2);
+    }
+
+    @Test
+    void anIdleFollowerJoinsOnlyByARecentFetch() {
+        replica.leads(0, 1, 2, 3);
+        replica.fetched(3, 0);
+        replica.now += CoreFixture.LAG_MILLIS;
+        replica.fetched(2, 0);
+
+        replica.leads(0, 1, 2);
+        assertThat(replica.proposed()).isEmpty();
+        replica.fetched(3, 0);
+        assertThat(replica.proposed()).containsExactly(1, 2, 3);
     }
 
     @Test

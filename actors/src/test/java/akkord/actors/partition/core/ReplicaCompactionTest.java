@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.actors.partition.core.ReplicaEffect.Follow;
 import akkord.actors.partition.core.ReplicaEffect.RestartAt;
 import akkord.protocol.config.CleanupPolicy;
+import akkord.protocol.config.Durability;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.partition.CompactionProgress;
 import akkord.protocol.partition.FetchPosition;

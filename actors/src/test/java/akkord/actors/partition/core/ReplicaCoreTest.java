@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akkord.actors.partition.core.ReplicaEffect.Flush;
 import akkord.actors.partition.core.ReplicaEffect.HighWatermarkMoved;
 import akkord.actors.partition.core.ReplicaEffect.LeadershipChanged;
+import akkord.protocol.config.Durability;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.TopicPartition;
@@ -112,11 +113,11 @@ class ReplicaCoreTest {
     }
 
     @Test
-    void onDiskNothingIsAcknowledgedOrReadableBeforeItIsFlushed() {
+    void onDiskNothingIsCommittedBeforeItIsFlushedAndOnlyAcksOneIsAnswered() {
         core = core(Durability.DISK);
         lead(0, 0);
         wrote(append(0, 1, Acks.ALL), append(1, 2, Acks.LEADER));
-        assertThat(answers).isEmpty();
+        assertThat(answers).containsExactly(new Appended(1, -1, 0));
         assertThat(core.state().highWatermark()).isZero();
         assertThat(effects).contains(new Flush(2));
 
@@ -132,7 +133,7 @@ class ReplicaCoreTest {
         wrote(append(0, 1, Acks.ALL));
         effects.clear();
         wrote(append(1, 2, Acks.ALL));
-        wrote(append(2, 3, Acks.LEADER));
+        wrote(append(2, 3, Acks.ALL));
         assertThat(effects).isEmpty();
 
         on(new ReplicaEvent.Flushed(1));
@@ -200,7 +201,7 @@ class ReplicaCoreTest {
     void whoeverWaitsIsToldWhenTheLeadershipIsLost() {
         core = core(Durability.DISK);
         lead(0, 0);
-        wrote(append(0, 1, Acks.ALL), append(1, 2, Acks.LEADER));
+        wrote(append(0, 1, Acks.ALL), append(1, 2, Acks.ALL));
         effects.clear();
         on(new ReplicaEvent.Assigned(image(OTHER, 2, 2, OTHER, ME), 1));
 
@@ -330,7 +331,7 @@ class ReplicaCoreTest {
         lead(0, 0);
         wrote(append(0, 1, Acks.ALL));
         assertThat(core.isCrowded()).isFalse();
-        wrote(append(1, 2, Acks.LEADER));
+        wrote(append(1, 2, Acks.ALL));
         assertThat(core.isCrowded()).isTrue();
         assertThat(core.refusals().ofAppend(Acks.ALL, true).code()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
         on(new ReplicaEvent.Flushed(2));

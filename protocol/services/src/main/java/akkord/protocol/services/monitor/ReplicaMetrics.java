@@ -1,5 +1,6 @@
 package akkord.protocol.services.monitor;
 
+import akkord.protocol.config.MinInSync;
 import akkord.protocol.metrics.Family;
 import akkord.protocol.metrics.Metric;
 import akkord.protocol.metrics.Metric.Kind;
@@ -43,7 +44,9 @@ final class ReplicaMetrics implements Reporter {
 
     private Row row(LocalReplica replica) {
         int needed = Math.min(
-                context.minInSync().applyAsInt(replica.topic()),
+                MinInSync.of(
+                        context.minInSync().applyAsInt(replica.topic()),
+                        replica.decided().replicationFactor()),
                 replica.decided().replicas().size());
         String number = Integer.toString(replica.view().partition().partition());
         return new Row(replica, List.of(replica.topic().name(), number), replica.inSync() - needed);

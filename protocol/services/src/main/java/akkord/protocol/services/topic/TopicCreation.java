@@ -3,7 +3,6 @@ package akkord.protocol.services.topic;
 import akka.actor.typed.ActorSystem;
 import akka.pattern.Patterns;
 import akkord.protocol.config.TopicName;
-import akkord.protocol.config.TopicSettings;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.controller.ControllerCommand.CreateTopics;
 import akkord.protocol.controller.ControllerCommand.NewTopic;
@@ -15,7 +14,6 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
-import akkord.protocol.metadata.ReplicaGoals;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.PartitionView;
@@ -82,14 +80,13 @@ public final class TopicCreation {
     /**
      * A topic that gains replicas as nodes join.
      *
-     * @param replicas the goal; 0 for the safe default
+     * @param replicas the goal; 0 for {@code default.replication.factor}
      */
     NewTopic growing(String name, int partitions, int replicas, Map<String, String> config, boolean internal) {
-        int wanted = replicas > 0 ? replicas : context.settings().now().safeReplicationFactor();
-        int now = ReplicaGoals.atCreation(wanted, context.metadata().image());
-        // The goal of a queue or an internal topic is not recorded, so that it follows the setting.
-        boolean followsSetting = replicas == 0 && (internal || config.containsKey(TopicSettings.QUEUE_KEY));
-        return new NewTopic(name, partitions, now, List.of(), config, internal, followsSetting ? 0 : wanted);
+        if (replicas == 0) return new NewTopic(name, partitions, -1, List.of(), config, internal);
+        int now = Math.max(
+                1, Math.min(replicas, context.metadata().image().nodes().size()));
+        return new NewTopic(name, partitions, now, List.of(), config, internal, replicas);
     }
 
     private CompletionStage<TopicImage> orExisting(NewTopic topic) {

@@ -82,7 +82,7 @@ final class TopicDescriptions {
 
     private ConfigEntry entry(ConfigKey key, TopicImage topic) {
         String value = TopicConfigSchema.effectiveText(
-                key, topic.config(), context.settings().now());
+                key, topic.config(), context.settings().now(), topic.replicationFactor());
         return ConfigEntry.newBuilder()
                 .setName(key.name())
                 .setValue(value == null ? "" : value)

@@ -40,8 +40,7 @@ final class ClusterDescribeCommand extends ReportCommand {
         if (!names.isEmpty())
             names = " (" + names + (count > cluster.getUnreplicatedTopicNamesCount() ? ", ...)" : ")");
         return "Warning: " + Quantities.count(count, "topic") + " with one replica" + names
-                + " will be offline while a node is down. Add replicas with kafka-reassign-partitions, and set"
-                + " default.replication.factor for new topics.";
+                + " will be offline while a node is down. Add replicas with kafka-reassign-partitions.";
     }
 
     private static void print(DescribeClusterResponse cluster, PrintWriter out) {

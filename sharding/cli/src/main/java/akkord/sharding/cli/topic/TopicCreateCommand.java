@@ -28,7 +28,8 @@ final class TopicCreateCommand extends NodeCommand {
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
-            description = "Replicas of each partition (default: the node's default.replication.factor).")
+            description =
+                    "Replicas of each partition (default: 3, or default.replication.factor; a smaller cluster adds them as it grows).")
     private int replicationFactor;
 
     @Option(

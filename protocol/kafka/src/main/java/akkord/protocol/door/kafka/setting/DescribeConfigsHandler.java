@@ -89,7 +89,7 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
         TopicImage topic = image.topic(name)
                 .orElseThrow(() -> new RefusedException(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic \"" + name + "\""));
-        return TopicConfigs.describe(topic.config(), here(image));
+        return TopicConfigs.describe(topic.config(), topic.replicationFactor(), here(image));
     }
 
     private List<ConfigValues> node(String name) {

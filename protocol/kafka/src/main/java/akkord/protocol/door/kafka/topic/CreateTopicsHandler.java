@@ -150,7 +150,8 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequestDat
         TopicId id = result.id();
         slot.setNumPartitions(result.partitions())
                 .setReplicationFactor((short) result.replicationFactor())
-                .setConfigs(TopicConfigs.created(topic == null ? Map.of() : topic.config(), node));
+                .setConfigs(TopicConfigs.created(
+                        topic == null ? Map.of() : topic.config(), result.replicationFactor(), node));
         if (id != null) slot.setTopicId(Ids.wire(id));
     }
 }
