@@ -5,8 +5,9 @@ import akkord.protocol.grpc.v1.DecodedRecord;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.Header;
 import akkord.sharding.cli.output.MessageJson;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
-import java.util.Base64;
+import java.io.IOException;
 
 /**
  * Formats a record as a JSON object on one line. Keys, values and header values are strings, null if absent, or {@code
@@ -17,45 +18,44 @@ final class RecordJson {
     private RecordJson() {}
 
     static String of(String topic, int partition, FetchedRecord record, DecodedRecord decoded, int deliveries) {
-        StringBuilder json = new StringBuilder("{\"topic\":");
-        MessageJson.quote(topic, json);
-        json.append(",\"partition\":").append(partition);
-        json.append(",\"offset\":").append(record.getOffset());
-        json.append(",\"timestamp\":").append(record.getTimestampMs());
-        json.append(",\"deliveries\":").append(deliveries);
-        json.append(",\"key\":");
-        if (decoded.getKey().hasJson()) append("key", decoded.getKey(), json);
-        else append(record.hasKey(), record.getKey(), json);
-        json.append(",\"value\":");
-        if (decoded.getValue().hasJson()) append("value", decoded.getValue(), json);
-        else append(record.hasValue(), record.getValue(), json);
-        json.append(",\"headers\":[");
-        String separator = "";
-        for (Header header : record.getHeadersList()) {
-            json.append(separator).append("{\"name\":");
-            MessageJson.quote(header.getName(), json);
-            json.append(",\"value\":");
-            append(header.hasValue(), header.getValue(), json);
-            json.append('}');
-            separator = ",";
+        String object = MessageJson.text(json -> {
+            json.writeStartObject();
+            json.writeStringField("topic", topic);
+            json.writeNumberField("partition", partition);
+            json.writeNumberField("offset", record.getOffset());
+            json.writeNumberField("timestamp", record.getTimestampMs());
+            json.writeNumberField("deliveries", deliveries);
+            if (decoded.getKey().hasJson()) writeDecoded("key", decoded.getKey(), json);
+            else writeBytes("key", record.hasKey(), record.getKey(), json);
+            if (decoded.getValue().hasJson()) writeDecoded("value", decoded.getValue(), json);
+            else writeBytes("value", record.hasValue(), record.getValue(), json);
+            json.writeArrayFieldStart("headers");
+            for (Header header : record.getHeadersList()) {
+                json.writeStartObject();
+                json.writeStringField("name", header.getName());
+                writeBytes("value", header.hasValue(), header.getValue(), json);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        });
+        return object + "\n";
+    }
+
+    private static void writeDecoded(String field, DecodedPayload decoded, JsonGenerator json) throws IOException {
+        json.writeFieldName(field);
+        json.writeRawValue(decoded.getJson());
+        json.writeNumberField(field + "_schema_id", decoded.getSchemaId());
+    }
+
+    private static void writeBytes(String field, boolean isPresent, ByteString bytes, JsonGenerator json)
+            throws IOException {
+        if (!isPresent) json.writeNullField(field);
+        else if (bytes.isValidUtf8()) json.writeStringField(field, bytes.toStringUtf8());
+        else {
+            json.writeObjectFieldStart(field);
+            json.writeBinaryField("base64", bytes.toByteArray());
+            json.writeEndObject();
         }
-        return json.append("]}\n").toString();
-    }
-
-    private static void append(String part, DecodedPayload decoded, StringBuilder json) {
-        json.append(decoded.getJson())
-                .append(",\"")
-                .append(part)
-                .append("_schema_id\":")
-                .append(decoded.getSchemaId());
-    }
-
-    private static void append(boolean isPresent, ByteString bytes, StringBuilder json) {
-        if (!isPresent) json.append("null");
-        else if (bytes.isValidUtf8()) MessageJson.quote(bytes.toStringUtf8(), json);
-        else
-            json.append("{\"base64\":\"")
-                    .append(Base64.getEncoder().encodeToString(bytes.toByteArray()))
-                    .append("\"}");
     }
 }

@@ -1,12 +1,18 @@
 package akkord.sharding.cli.output;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import java.util.Base64;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Formats a gRPC message as one line of JSON. Every field appears under its lowerCamelCase name, even with its default
@@ -15,96 +21,68 @@ import java.util.List;
  */
 public final class MessageJson {
 
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
+
+    /** Writes one JSON value. */
+    @FunctionalInterface
+    public interface Content {
+        void writeTo(JsonGenerator json) throws IOException;
+    }
+
     private MessageJson() {}
 
     public static String of(Message message) {
-        StringBuilder json = new StringBuilder();
-        append(message, json);
-        return json.toString();
+        return text(json -> writeMessage(message, json));
     }
 
     /** Formats messages as an array, one element per line. */
     public static String of(Collection<? extends Message> messages) {
-        StringBuilder json = new StringBuilder("[");
-        String separator = "";
-        for (Message message : messages) {
-            json.append(separator);
-            append(message, json);
-            separator = ",\n ";
-        }
-        return json.append("]").toString();
+        return messages.stream().map(MessageJson::of).collect(Collectors.joining(",\n ", "[", "]"));
     }
 
-    private static void append(Message message, StringBuilder json) {
-        json.append('{');
-        String separator = "";
+    /** Returns the content as one line. */
+    public static String text(Content content) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+            content.writeTo(json);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return text.toString();
+    }
+
+    private static void writeMessage(Message message, JsonGenerator json) throws IOException {
+        json.writeStartObject();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            if (field.getContainingOneof() != null
-                    && field.getRealContainingOneof() != null
-                    && !message.hasField(field)) continue;
-            json.append(separator);
-            quote(field.getJsonName(), json);
-            json.append(':');
-            if (field.isMapField()) appendMap((List<?>) message.getField(field), json);
-            else if (field.isRepeated()) appendList((List<?>) message.getField(field), json);
-            else if (field.hasPresence() && !message.hasField(field)) json.append("null");
-            else appendValue(message.getField(field), json);
-            separator = ",";
+            if (field.getRealContainingOneof() != null && !message.hasField(field)) continue;
+            json.writeFieldName(field.getJsonName());
+            if (field.isMapField()) writeMap((List<?>) message.getField(field), json);
+            else if (field.hasPresence() && !message.hasField(field)) json.writeNull();
+            else writeValue(message.getField(field), json);
         }
-        json.append('}');
+        json.writeEndObject();
     }
 
-    private static void appendMap(List<?> entries, StringBuilder json) {
-        json.append('{');
-        String separator = "";
+    private static void writeMap(List<?> entries, JsonGenerator json) throws IOException {
+        json.writeStartObject();
         for (Object element : entries) {
             Message entry = (Message) element;
             List<FieldDescriptor> keyAndValue = entry.getDescriptorForType().getFields();
-            json.append(separator);
-            quote(String.valueOf(entry.getField(keyAndValue.get(0))), json);
-            json.append(':');
-            appendValue(entry.getField(keyAndValue.get(1)), json);
-            separator = ",";
+            json.writeFieldName(String.valueOf(entry.getField(keyAndValue.get(0))));
+            writeValue(entry.getField(keyAndValue.get(1)), json);
         }
-        json.append('}');
+        json.writeEndObject();
     }
 
-    private static void appendList(List<?> values, StringBuilder json) {
-        json.append('[');
-        String separator = "";
-        for (Object value : values) {
-            json.append(separator);
-            appendValue(value, json);
-            separator = ",";
-        }
-        json.append(']');
-    }
-
-    private static void appendValue(Object value, StringBuilder json) {
-        if (value instanceof Message message) append(message, json);
-        else if (value instanceof Number || value instanceof Boolean) json.append(value);
-        else if (value instanceof EnumValueDescriptor constant) quote(constant.getName(), json);
-        else if (value instanceof ByteString bytes)
-            quote(Base64.getEncoder().encodeToString(bytes.toByteArray()), json);
-        else quote(String.valueOf(value), json);
-    }
-
-    public static void quote(String text, StringBuilder json) {
-        json.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> json.append("\\\"");
-                case '\\' -> json.append("\\\\");
-                case '\n' -> json.append("\\n");
-                case '\r' -> json.append("\\r");
-                case '\t' -> json.append("\\t");
-                default -> {
-                    if (c < 0x20) json.append(String.format("\\u%04x", (int) c));
-                    else json.append(c);
-                }
-            }
-        }
-        json.append('"');
+    private static void writeValue(Object value, JsonGenerator json) throws IOException {
+        if (value instanceof Message message) writeMessage(message, json);
+        else if (value instanceof EnumValueDescriptor constant) json.writeString(constant.getName());
+        else if (value instanceof ByteString bytes) json.writeBinary(bytes.toByteArray());
+        else if (value instanceof List<?> elements) {
+            json.writeStartArray();
+            for (Object element : elements) writeValue(element, json);
+            json.writeEndArray();
+        } else json.writeObject(value);
     }
 }
