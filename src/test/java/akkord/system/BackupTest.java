@@ -417,7 +417,7 @@ class BackupTest {
     }
 
     @Test
-    void whatIsDamagedOrUnfinishedOrInTheWayIsRefusedBeforeAnythingChanges() throws Exception {
+    void aDamagedOrUnfinishedBackupAndAnExistingTopicAreRefusedBeforeAnythingChanges() throws Exception {
         writeLongLines("fragile");
         String backup = folder.toString();
         node.run("restore", backup).refused("no backup");
@@ -426,7 +426,7 @@ class BackupTest {
         node.run("backup", backup).refused("not empty");
         node.run("restore", backup).refused("fragile already");
         node.run("topic", "delete", "fragile").succeeded();
-        node.run("restore", backup, "--replication-factor=2").refused();
+        node.run("restore", backup, "--replication-factor=2").refused("larger than the number of nodes");
         node.run("restore", backup, "--dry-run").succeeded();
 
         Path records = folder.resolve("records")

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The JVM client's use of the batch calls. Proxies in front of one node stand for other nodes, networks and releases. */
+/** The JVM client's use of the batch calls. Proxies in front of one node stand for other nodes and networks. */
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(180)
 class JvmClientBatchesTest {
@@ -123,7 +124,9 @@ class JvmClientBatchesTest {
             };
             try (Producer producer = Akkord.at(own.address()).producer()) {
                 send(producer, "hidden", values);
-                answered.await();
+                assertThat(answered.await(1, TimeUnit.MINUTES))
+                        .as("the producer has asked the leader's address for its cluster")
+                        .isTrue();
                 for (int i = 0; i < 20; i++) send(producer, "hidden", values);
             }
             assertThat(foreign.requests("Batches/Produce")).isZero();

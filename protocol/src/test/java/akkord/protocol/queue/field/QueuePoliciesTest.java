@@ -83,8 +83,14 @@ class QueuePoliciesTest {
     }
 
     @Test
-    void anExpressionThatBacktracksWithoutEndMatchesNothing() {
-        assertThat(NameRegex.finds("(.*a){20}b", "a".repeat(255))).isFalse();
+    void aSearchThatBacktracksTooMuchCountsAsNoMatch() {
+        // The first alternative fails after millions of reads, and the second then matches.
+        String regex = "^(.*a){4}b|c$";
+        String name = "a".repeat(80) + "c";
+
+        assertThat(name).containsPattern(regex);
+        assertThat(NameRegex.finds(regex, name)).isFalse();
+        assertThat(NameRegex.finds(regex, "aaaaac")).isTrue();
     }
 
     @Test

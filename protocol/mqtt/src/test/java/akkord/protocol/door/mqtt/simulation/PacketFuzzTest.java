@@ -52,14 +52,16 @@ class PacketFuzzTest {
     void noInputBreaksASessionOrLeavesItBehind() {
         Long only = Long.getLong("akkord.mqtt.fuzz.seed");
         long first = only != null ? only : ThreadLocalRandom.current().nextLong(1L << 40);
-        for (long seed = first; seed < first + (only != null ? 1 : Long.getLong("akkord.mqtt.seeds", 300)); seed++) {
+        long seeds = only != null ? 1 : Long.getLong("akkord.mqtt.seeds", 300);
+        for (long seed = first; seed < first + seeds; seed++) {
             try {
                 fuzz(new Cluster(seed, Fault.NONE, false));
             } catch (AssertionError | RuntimeException broken) {
                 throw new AssertionError("-Dakkord.mqtt.fuzz.seed=" + seed + ": " + broken, broken);
             }
         }
-        if (only == null) assertThat(List.of(packets, violations)).allMatch(count -> count > 100);
+        // A history has 20 connections. Nearly all end in a violation, and most have read some packets before.
+        if (only == null) assertThat(List.of(packets, violations)).allMatch(count -> count > 10 * seeds);
     }
 
     private void fuzz(Cluster cluster) {
