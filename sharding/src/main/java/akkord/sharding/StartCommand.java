@@ -115,7 +115,6 @@ public final class StartCommand implements Callable<Integer> {
             NodeSettings settings = SettingsReader.read(layers);
             BrokerSettings broker = SettingsReader.broker(layers);
             LogLevels.apply(settings.logLevel());
-            SettingsReader.withoutEffect(layers).forEach(LoggerFactory.getLogger(StartCommand.class)::warn);
             DataFolder.checkNotLeftBehind(Path.of(layers.folderWithoutLogDirs()), settings.dataFolder());
             LastingNode node = LastingNode.start(settings, broker, layers.effective(), System.out::println);
             stop.running(node);

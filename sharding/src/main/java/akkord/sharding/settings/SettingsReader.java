@@ -24,9 +24,6 @@ public final class SettingsReader {
     private static final int PORT_MAX = 65_535;
     private static final String KAFKAS_RACK = "broker.\"broker.rack\"";
 
-    /** Obsolete settings, still accepted so that existing files stay valid. */
-    private static final List<String> WITHOUT_EFFECT = List.of("akkord.stop.prepare", "akkord.stop.pass-on");
-
     private final Config config;
     private final List<String> problems = new ArrayList<>();
 
@@ -43,15 +40,6 @@ public final class SettingsReader {
         NodeSettings settings = reader.settings();
         if (!reader.problems.isEmpty()) throw new SettingsException(reader.problems);
         return settings;
-    }
-
-    /** One sentence for every key that was given and does nothing. */
-    public static List<String> withoutEffect(ConfigLayers layers) {
-        return WITHOUT_EFFECT.stream()
-                .filter(layers.given()::hasPath)
-                .map(key -> key + " has no effect any more and can be removed"
-                        + KeyCheck.where(layers.given().getValue(key)))
-                .toList();
     }
 
     /**

@@ -77,20 +77,6 @@ class SettingsReaderTest {
     }
 
     @Test
-    void aKeyThatHasLostItsMeaningIsAcceptedAndNamed() {
-        ConfigLayers layers = layers("akkord.stop {\n  prepare = 1 s\n  pass-on = 2 s\n  farewell = 3 s\n}");
-
-        assertThat(SettingsReader.read(layers).bounds().stopFarewell()).hasSeconds(3);
-        assertThat(SettingsReader.withoutEffect(layers))
-                .satisfiesExactly(
-                        first -> assertThat(first)
-                                .startsWith("akkord.stop.prepare has no effect")
-                                .contains(": 2)"),
-                        second -> assertThat(second).startsWith("akkord.stop.pass-on has no effect"));
-        assertThat(SettingsReader.withoutEffect(layers(""))).isEmpty();
-    }
-
-    @Test
     void anUnknownKeyIsRefusedWithItsPlaceAndTheNearestName() {
         assertRefused("akkord {\n  grcp.port = 1\n}", "unknown setting akkord.grcp.port", ": 2)", "akkord.grpc.port?");
     }
