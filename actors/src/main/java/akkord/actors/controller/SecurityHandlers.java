@@ -19,10 +19,10 @@ import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
 import akkord.protocol.security.ClientQuota;
 import akkord.protocol.security.QuotaEntity;
+import akkord.protocol.security.Requester;
 import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.security.User;
-import akkord.protocol.security.UserChange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides changes of users, ACLs and quotas. Each item is validated separately, and all changes of a command go into
@@ -41,39 +42,75 @@ import java.util.function.Consumer;
 final class SecurityHandlers {
     private final long configuredBytesMax;
     private final NodeHeaps heaps;
+    private final LastAdministrator lastAdministrator;
 
     SecurityHandlers(ControllerRules rules) {
         this.heaps = rules.heaps();
+        this.lastAdministrator = new LastAdministrator(rules.settings());
         this.configuredBytesMax = rules.limits().securityBytesMax();
     }
 
     Decision<SecurityResults> alterUsers(ControllerState state, AlterUsers command) {
-        return alterUsers(state, command.changes());
+        Map<String, User> changed = new LinkedHashMap<>();
+        Set<String> withoutRights = new LinkedHashSet<>();
+        List<SecurityResult> results = each(command.changes(), change -> {
+            User before =
+                    changed.getOrDefault(change.name(), state.security().users().get(change.name()));
+            if (before == null && !change.removesRights() && checksNames(command.requester()))
+                SecurityRules.checkNewUser(change.name());
+            changed.put(change.name(), SecurityRules.changed(before, change));
+            if (change.removesRights()) withoutRights.add(change.name());
+        });
+        SecurityChange ofUsers = SecurityChange.ofUsers(List.copyOf(changed.values()));
+        return withoutRights.isEmpty()
+                ? decide(state, ofUsers, results, command.requester())
+                : removeWithRights(state, ofUsers, withoutRights, results, command.requester());
+    }
+
+    /** Rights that do not fit into one event go in several, and the users in the last, so that an interrupted removal can be repeated. */
+    private Decision<SecurityResults> removeWithRights(
+            ControllerState state,
+            SecurityChange ofUsers,
+            Set<String> names,
+            List<SecurityResult> results,
+            @Nullable Requester requester) {
+        List<SecurityChange> steps = new ArrayList<>();
+        for (String name : names)
+            steps.addAll(SecurityRules.removalOfRights(state.security(), name).split());
+        steps.add(ofUsers);
+        Optional<Refusal> why = lastAdministrator.refusal(state.security(), SecurityChange.join(steps), requester);
+        if (why.isPresent()) return refused(state, results.size(), why.get());
+        List<SecurityChange> first = EventParts.cut(steps, SecurityChange::estimatedBytes, SecurityResults.BYTES_MAX)
+                .get(0);
+        return new Decision<>(
+                new SecurityChanged(SecurityChange.join(first)),
+                new SecurityResults(results, state.version() + 1, first.size() < steps.size()));
     }
 
     Decision<SecurityResults> createFirstUser(ControllerState state, CreateFirstUser command) {
         if (!state.security().users().isEmpty()) return unchanged(state, List.of(SecurityResult.DONE));
         User user = command.user();
-        return alterUsers(state, List.of(new UserChange(user.name(), user.credentials(), List.of())));
+        List<SecurityResult> results = each(List.of(user), first -> {
+            SecurityRules.checkNewUser(first.name());
+            first.credentials().forEach(SecurityRules::check);
+        });
+        if (results.get(0).why() != null) return unchanged(state, results);
+        return decide(state, SecurityChange.ofUsers(List.of(user)), results, null);
     }
 
-    private Decision<SecurityResults> alterUsers(ControllerState state, List<UserChange> changes) {
-        Map<String, User> changed = new LinkedHashMap<>();
-        List<SecurityResult> results = each(changes, change -> {
-            User before =
-                    changed.getOrDefault(change.name(), state.security().users().get(change.name()));
-            changed.put(change.name(), SecurityRules.changed(before, change));
-        });
-        return decide(state, SecurityChange.ofUsers(List.copyOf(changed.values())), results);
+    /** Backups and mirrors bring names that were stored before, and those must come back as they were. */
+    private static boolean checksNames(@Nullable Requester requester) {
+        return requester != null && !requester.restoring();
     }
 
     Decision<SecurityResults> createAcls(ControllerState state, CreateAcls command) {
         Set<Acl> added = new LinkedHashSet<>();
         List<SecurityResult> results = each(command.acls(), acl -> {
             SecurityRules.check(acl);
+            if (checksNames(command.requester())) SecurityRules.checkCanMatch(acl);
             if (!state.security().acls().contains(acl)) added.add(acl);
         });
-        return decide(state, SecurityChange.ofAcls(List.copyOf(added), List.of()), results);
+        return decide(state, SecurityChange.ofAcls(List.copyOf(added), List.of()), results, command.requester());
     }
 
     Decision<SecurityResults> deleteAcls(ControllerState state, DeleteAcls command) {
@@ -84,6 +121,9 @@ final class SecurityHandlers {
         List<Acl> matched = mentions.keySet().stream()
                 .sorted(Comparator.comparing(Acl::permission))
                 .toList();
+        Optional<Refusal> why = lastAdministrator.refusal(
+                state.security(), SecurityChange.ofAcls(List.of(), matched), command.requester());
+        if (why.isPresent()) return refused(state, command.filters().size(), why.get());
         List<Acl> removed = EventParts.cut(
                         matched, acl -> acl.estimatedBytes() * mentions.getOrDefault(acl, 1), SecurityResults.BYTES_MAX)
                 .get(0);
@@ -101,13 +141,14 @@ final class SecurityHandlers {
         Map<QuotaEntity, ClientQuota> changed = new LinkedHashMap<>();
         List<SecurityResult> results = each(command.changes(), change -> {
             QuotaEntity entity = SecurityRules.checked(change.entity());
+            if (!change.set().isEmpty() && checksNames(command.requester())) SecurityRules.checkCanMatch(entity);
             ClientQuota before = changed.getOrDefault(
                     entity, state.security().quotas().getOrDefault(entity, new ClientQuota(entity, Map.of())));
             ClientQuota after = SecurityRules.changed(before, change);
             if (!after.equals(before)) changed.put(entity, after);
         });
         if (command.validateOnly()) return unchanged(state, results);
-        return decide(state, SecurityChange.ofQuotas(List.copyOf(changed.values())), results);
+        return decide(state, SecurityChange.ofQuotas(List.copyOf(changed.values())), results, command.requester());
     }
 
     Decision<SecurityResults> alterPolicies(ControllerState state, AlterPolicies command) {
@@ -123,7 +164,7 @@ final class SecurityHandlers {
             }
             if (!before.of(policy.host()).contains(policy)) changed.add(policy);
         });
-        return decide(state, SecurityChange.ofPolicies(List.copyOf(changed)), results);
+        return decide(state, SecurityChange.ofPolicies(List.copyOf(changed)), results, null);
     }
 
     private static <T> List<SecurityResult> each(List<T> asked, Consumer<T> take) {
@@ -140,11 +181,11 @@ final class SecurityHandlers {
     }
 
     private Decision<SecurityResults> decide(
-            ControllerState state, SecurityChange change, List<SecurityResult> results) {
+            ControllerState state, SecurityChange change, List<SecurityResult> results, @Nullable Requester requester) {
         if (change.equals(SecurityChange.NONE)) return unchanged(state, results);
-        Optional<Refusal> why = lackOfRoom(state, change);
-        if (why.isPresent())
-            return unchanged(state, Collections.nCopies(results.size(), SecurityResult.refused(why.get())));
+        Optional<Refusal> why =
+                lackOfRoom(state, change).or(() -> lastAdministrator.refusal(state.security(), change, requester));
+        if (why.isPresent()) return refused(state, results.size(), why.get());
         return new Decision<>(new SecurityChanged(change), new SecurityResults(results, state.version() + 1, false));
     }
 
@@ -162,6 +203,10 @@ final class SecurityHandlers {
                 ErrorCode.POLICY_VIOLATION,
                 "users, ACLs and quotas would take more than " + bytesMax
                         + " bytes: remove some, or raise akkord.controller.security-bytes-max"));
+    }
+
+    private static Decision<SecurityResults> refused(ControllerState state, int items, Refusal why) {
+        return unchanged(state, Collections.nCopies(items, SecurityResult.refused(why)));
     }
 
     private static Decision<SecurityResults> unchanged(ControllerState state, List<SecurityResult> results) {

@@ -6,10 +6,12 @@ import akkord.protocol.security.Account;
 import akkord.protocol.security.AccountChange;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.BuiltInRoles;
+import akkord.protocol.security.Caller;
 import akkord.protocol.security.ClientQuota;
 import akkord.protocol.security.Hosts;
 import akkord.protocol.security.Membership;
 import akkord.protocol.security.PasswordHash;
+import akkord.protocol.security.Principals;
 import akkord.protocol.security.QuotaChange;
 import akkord.protocol.security.QuotaEntity;
 import akkord.protocol.security.QuotaKind;
@@ -18,13 +20,17 @@ import akkord.protocol.security.ResourcePattern;
 import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.ScramCredential;
 import akkord.protocol.security.ScramMechanism;
+import akkord.protocol.security.SecurityChange;
+import akkord.protocol.security.SecurityImage;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +41,11 @@ final class SecurityRules {
     static User changed(@Nullable User before, UserChange change) {
         if (change.name().isEmpty())
             throw new RefusedException(ErrorCode.UNACCEPTABLE_CREDENTIAL, "a user's name must not be empty");
+        if (change.removesRights()) {
+            if (before == null)
+                throw new RefusedException(ErrorCode.RESOURCE_NOT_FOUND, "there is no user \"" + change.name() + "\"");
+            return new User(change.name(), List.of());
+        }
         long mechanisms = Stream.concat(
                         change.remove().stream(), change.set().stream().map(ScramCredential::mechanism))
                 .distinct()
@@ -69,7 +80,30 @@ final class SecurityRules {
         return new User(change.name(), List.copyOf(credentials.values()), account);
     }
 
-    private static void check(ScramCredential credential) {
+    static void checkNewUser(String name) {
+        Principals.problemOfUser(name).ifPresent(why -> {
+            throw new RefusedException(
+                    ErrorCode.UNACCEPTABLE_CREDENTIAL, "a user cannot be named \"" + name + "\": " + why);
+        });
+    }
+
+    /** Returns the change that removes a user's ACLs, memberships and quotas. Denials come last, so that a part of it grants nothing. */
+    static SecurityChange removalOfRights(SecurityImage image, String name) {
+        String principal = Caller.USER_PREFIX + name;
+        if (Principals.isShared(principal)) return SecurityChange.NONE;
+        List<Acl> acls = image.acls().patterns(principal).stream()
+                .flatMap(pattern -> image.acls().of(pattern, principal).stream())
+                .sorted(Comparator.comparing(Acl::permission)
+                        .thenComparing(acl -> acl.pattern().type() == ResourceType.MEMBERSHIP))
+                .toList();
+        List<ClientQuota> quotas = image.quotas().keySet().stream()
+                .filter(entity -> new QuotaEntity.Name(name).equals(entity.user()))
+                .map(entity -> new ClientQuota(entity, Map.of()))
+                .toList();
+        return new SecurityChange(List.of(), List.of(), acls, quotas);
+    }
+
+    static void check(ScramCredential credential) {
         int iterations = credential.iterations();
         if (iterations < ScramMechanism.ITERATIONS_MIN || iterations > ScramMechanism.ITERATIONS_MAX)
             throw new RefusedException(
@@ -93,6 +127,28 @@ final class SecurityRules {
         if (acl.host().isEmpty() || (acl.host().contains("/") && !Hosts.isNetwork(acl.host())))
             throw invalid(
                     "the host is \"" + acl.host() + "\", expected *, an IP address or a network such as 10.0.0.0/8");
+    }
+
+    /** Refuses an ACL that would have no effect, because no caller can have its principal or host. */
+    static void checkCanMatch(Acl acl) {
+        Principals.problem(acl.principal())
+                .or(() -> acl.pattern().type() == ResourceType.MEMBERSHIP
+                        ? Principals.problem(acl.pattern().name())
+                        : Optional.empty())
+                .ifPresent(why -> {
+                    throw invalid(why);
+                });
+        if (!acl.host().equals(Acl.ANY_HOST) && !Hosts.isNetwork(acl.host()) && Hosts.address(acl.host()) == null)
+            throw invalid("the host \"" + acl.host()
+                    + "\" can match nobody: write *, an IP address or a network such as 10.0.0.0/8");
+    }
+
+    static void checkCanMatch(QuotaEntity entity) {
+        String user = entity.user() == null ? null : entity.user().text();
+        if (user != null)
+            Principals.problem(Caller.USER_PREFIX + user).ifPresent(why -> {
+                throw invalid(why);
+            });
     }
 
     private static void checkMembership(Acl acl) {

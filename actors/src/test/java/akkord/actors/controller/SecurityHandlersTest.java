@@ -24,6 +24,8 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
+import akkord.protocol.security.Caller;
+import akkord.protocol.security.Membership;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.QuotaChange;
 import akkord.protocol.security.QuotaEntity;
@@ -33,6 +35,7 @@ import akkord.protocol.security.ResourcePattern;
 import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
 import akkord.protocol.security.ScramCredential;
+import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.SecurityImage;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
@@ -40,6 +43,7 @@ import akkord.protocol.security.admin.SecurityAdmin;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,8 +53,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users, ACLs and quotas from {@link SecurityAdmin} to the nodes' images, with every message turned into bytes and back. */
 class SecurityHandlersTest {
@@ -59,6 +67,8 @@ class SecurityHandlersTest {
     private static final Serialization SERIALIZATION =
             SerializationExtension.get(KIT.system().classicSystem());
     private static final User ALICE = User.withPassword("alice", "sécret");
+
+    private static final Caller CLIENT = Caller.anonymous(InetAddress.getLoopbackAddress());
 
     private final CoreHarness controller = CoreHarness.withNodes(1);
     private final SecurityAdmin admin =
@@ -139,6 +149,80 @@ class SecurityHandlersTest {
     }
 
     @Test
+    void aRemovedUserLosesThousandsOfAclsItsRolesAndItsQuotas() {
+        done(admin.createFirstUser(ALICE));
+        Acl ofBob = new Membership("User:bob", "Role:viewer").toAcl();
+        List<Acl> acls = new ArrayList<>(List.of(
+                ofBob,
+                new Membership("User:alice", "Role:viewer").toAcl(),
+                new Membership("User:alice", "Group:billing").toAcl()));
+        for (int i = 0; i < 3000; i++) acls.add(acl("topic-" + i, Acl.Permission.ALLOW));
+        done(admin.createAcls(acls));
+        done(admin.alterQuotas(
+                List.of(quota(
+                        new QuotaEntity(new Name("alice"), new Name("app"), null), QuotaKind.PRODUCER_BYTE_RATE, 7)),
+                false));
+
+        done(admin.askedBy(CLIENT).alterUsers(List.of(UserChange.removalOf(ALICE))));
+
+        assertThat(security()).isEqualTo(SecurityImage.of(SecurityChange.ofAcls(List.of(ofBob), List.of())));
+        controller.journal.forEach(SecurityHandlersTest::sent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"svc:orders", "alice ", " alice", "alice\u00a0", "al\nice", "al\0ice", "*", "ANONYMOUS"})
+    void aNameThatCannotLogInIsRefusedButRestoredChangedAndRemoved(String name) {
+        List<UserChange> setPassword = List.of(new UserChange(name, ALICE.credentials(), List.of()));
+        Acl ofEverybody = new Membership(Acl.EVERYBODY, "Role:viewer").toAcl();
+        done(admin.createAcls(List.of(ofEverybody)));
+
+        assertThat(codes(admin.askedBy(CLIENT).alterUsers(setPassword)))
+                .containsExactly(ErrorCode.UNACCEPTABLE_CREDENTIAL);
+        assertThat(codes(admin.createFirstUser(new User(name, ALICE.credentials()))))
+                .containsExactly(ErrorCode.UNACCEPTABLE_CREDENTIAL);
+
+        done(admin.alterUsers(setPassword));
+        done(admin.askedBy(CLIENT).alterUsers(setPassword));
+        done(admin.askedBy(CLIENT).alterUsers(List.of(UserChange.removalOf(new User(name, ALICE.credentials())))));
+        assertThat(security().users()).isEmpty();
+        assertThat(security().acls().stream()).containsExactly(ofEverybody);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "user:alice,*",
+        "User:user:alice,*",
+        "Users:alice,*",
+        "User:,*",
+        "'User: alice',*",
+        "Group:*,*",
+        "User:alice,localhost"
+    })
+    void anAclThatCanMatchNobodyIsRefusedButRestoredAndDeleted(String principal, String host) {
+        Acl acl = new Acl(
+                ResourcePattern.literal(ResourceType.TOPIC, "orders"),
+                principal,
+                host,
+                Operation.READ,
+                Acl.Permission.DENY);
+
+        assertThat(codes(admin.askedBy(CLIENT).createAcls(List.of(acl)))).containsExactly(ErrorCode.INVALID_REQUEST);
+
+        done(admin.askedBy(CLIENT, true).createAcls(List.of(acl)));
+        assertThat(security().acls().stream()).containsExactly(acl);
+        done(admin.askedBy(CLIENT).deleteAcls(List.of(AclFilter.exactly(acl))));
+        assertThat(security()).isEqualTo(SecurityImage.EMPTY);
+    }
+
+    @Test
+    void namesFromDirectoriesAndCertificatesAreTaken() {
+        done(admin.askedBy(CLIENT)
+                .createAcls(Stream.of("User:ldap:alice", "User:CN=Ann Lee,O=Shop", "Group:Domain Users", "User:*")
+                        .map(principal -> new Membership(principal, "Role:owner:orders-").toAcl())
+                        .toList()));
+    }
+
+    @Test
     void quotasMustFitTheirEntity() {
         QuotaEntity user = new QuotaEntity(Name.DEFAULT, null, null);
         List<QuotaChange> unfit = List.of(
@@ -160,10 +244,10 @@ class SecurityHandlersTest {
         SecurityHandlers tight = new SecurityHandlers(
                 new ControllerRules(1, BrokerSettings.DEFAULTS, new ControllerLimits(1, 1, 1, 1, 1, 10), null, null));
         var more = tight.createAcls(
-                controller.state, new CreateAcls(List.of(acl("orders", Acl.Permission.ALLOW)), nobody()));
+                controller.state, new CreateAcls(List.of(acl("orders", Acl.Permission.ALLOW)), null, nobody()));
         var less = tight.alterUsers(
                 controller.state,
-                new AlterUsers(List.of(new UserChange("alice", List.of(), List.of(SCRAM_SHA_256))), nobody()));
+                new AlterUsers(List.of(new UserChange("alice", List.of(), List.of(SCRAM_SHA_256))), null, nobody()));
         assertThat(more.reply().results().get(0).why().message()).contains("security-bytes-max");
         assertThat(more.event()).isNull();
         assertThat(less.event()).isNotNull();

@@ -161,7 +161,8 @@ public sealed interface AllowedValues {
 
         @Override
         public boolean allows(Object value) {
-            return of(value.toString()).stream().allMatch(name -> name.indexOf(':') > 0);
+            return of(value.toString()).stream().allMatch(name -> akkord.protocol.security.Principals.problem(name)
+                    .isEmpty());
         }
 
         @Override

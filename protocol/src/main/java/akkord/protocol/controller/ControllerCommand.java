@@ -14,6 +14,7 @@ import akkord.protocol.policy.HostPolicy;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
 import akkord.protocol.security.QuotaChange;
+import akkord.protocol.security.Requester;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -276,30 +277,36 @@ public sealed interface ControllerCommand extends ControllerMessage {
     /** The ids {@code first} to {@code first + count - 1}. */
     record ProducerIdBlock(long first, int count) implements ControllerMessage {}
 
-    record AlterUsers(List<UserChange> changes, ActorRef<SecurityResults> replyTo)
+    /** @param requester here and in the next commands: null for a node's own request */
+    record AlterUsers(List<UserChange> changes, @Nullable Requester requester, ActorRef<SecurityResults> replyTo)
             implements Question<SecurityResults> {}
 
     /** Changes nothing in a cluster that has a user. */
     record CreateFirstUser(User user, ActorRef<SecurityResults> replyTo) implements Question<SecurityResults> {}
 
-    record CreateAcls(List<Acl> acls, ActorRef<SecurityResults> replyTo) implements Question<SecurityResults> {}
+    record CreateAcls(List<Acl> acls, @Nullable Requester requester, ActorRef<SecurityResults> replyTo)
+            implements Question<SecurityResults> {}
 
     /** Deletes as many as one answer can name, those that allow first; see {@link SecurityResults#more}. */
-    record DeleteAcls(List<AclFilter> filters, ActorRef<SecurityResults> replyTo)
+    record DeleteAcls(List<AclFilter> filters, @Nullable Requester requester, ActorRef<SecurityResults> replyTo)
             implements Question<SecurityResults> {}
 
     /** Sets policies, and deletes those that have no definition. */
     record AlterPolicies(List<HostPolicy> changes, ActorRef<SecurityResults> replyTo)
             implements Question<SecurityResults> {}
 
-    record AlterQuotas(List<QuotaChange> changes, boolean validateOnly, ActorRef<SecurityResults> replyTo)
+    record AlterQuotas(
+            List<QuotaChange> changes,
+            boolean validateOnly,
+            @Nullable Requester requester,
+            ActorRef<SecurityResults> replyTo)
             implements Question<SecurityResults> {}
 
     /**
      * One result for each item of the request, in order.
      *
      * @param version the metadata version that shows the changes
-     * @param more further ACLs match, so the request should be repeated
+     * @param more further ACLs are to be deleted, so the request should be repeated
      */
     record SecurityResults(List<SecurityResult> results, long version, boolean more) implements ControllerMessage {
         /** The limit on the estimated size of a command and of its reply: half a frame between nodes. */

@@ -1,11 +1,14 @@
 package akkord.protocol.security;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * All names under which rules apply to one caller: its user, {@code User:*}, its groups and its roles.
@@ -15,6 +18,9 @@ import java.util.function.Predicate;
 public record Principals(Set<String> names, boolean groupsUnknown) {
     public static final String GROUP_PREFIX = "Group:";
     public static final String ROLE_PREFIX = "Role:";
+
+    private static final Pattern TYPE = Pattern.compile("(?i)(user|group|role):");
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     static Principals of(String user, UserGroups groups, Acls acls) {
         if (groups.names().isEmpty() && !acls.hasMemberships(user))
@@ -26,10 +32,43 @@ public record Principals(Set<String> names, boolean groupsUnknown) {
         return new Principals(ImmutableSet.copyOf(found), groups.unknown());
     }
 
-    /** Whether the text is {@code User:NAME}, {@code Group:NAME} or {@code Role:NAME}. */
     public static boolean isValid(String principal) {
-        return (principal.startsWith(Caller.USER_PREFIX) || isGroupOrRole(principal))
-                && principal.indexOf(':') < principal.length() - 1;
+        return problem(principal).isEmpty();
+    }
+
+    /** Says why the principal can match no caller. A name may contain a colon, as those from directories and tokens do. */
+    public static Optional<String> problem(String principal) {
+        String name = principal.substring(principal.indexOf(':') + 1);
+        String quoted = "the principal \"" + principal + "\" can match nobody: ";
+        // The commands put "User:" before a name without a known type, so user:alice arrives as User:user:alice.
+        boolean isUser =
+                principal.startsWith(Caller.USER_PREFIX) && !TYPE.matcher(name).lookingAt();
+        if (!isUser && !isGroupOrRole(principal))
+            return Optional.of(quoted + "write User:NAME, Group:NAME or Role:NAME, with a capital letter");
+        if (isGroupOrRole(principal) && name.equals("*")) return Optional.of(quoted + "only User:* stands for all");
+        return problemOfName(name).map(why -> quoted + why);
+    }
+
+    /** Says why a user of this name could not log in with a password at every port. */
+    public static Optional<String> problemOfUser(String name) {
+        if (name.contains(":")) return Optional.of("a name must not contain a colon, which ends it in HTTP's logins");
+        if (isShared(Caller.USER_PREFIX + name)) return Optional.of("in ACLs this name stands for other clients");
+        return problemOfName(name);
+    }
+
+    /** Says why no login yields a user, group or role of this name. */
+    public static Optional<String> problemOfName(String name) {
+        if (name.isEmpty()) return Optional.of("a name must not be empty");
+        if (!CharMatcher.whitespace().trimFrom(name).equals(name))
+            return Optional.of("a name must not begin or end with white space");
+        if (name.chars().anyMatch(Character::isISOControl) || name.contains(BYTE_ORDER_MARK))
+            return Optional.of("a name must not contain control characters");
+        return Optional.empty();
+    }
+
+    /** Whether the principal stands for all users, or for all clients without a login. */
+    public static boolean isShared(String principal) {
+        return principal.equals(Acl.EVERYBODY) || principal.equals(Caller.ANONYMOUS);
     }
 
     public static boolean isGroupOrRole(String principal) {

@@ -76,6 +76,14 @@ public final class SecurityImage {
         return quotas;
     }
 
+    /** Whether the cluster keeps a password, or an imported hash of one, with which this user can log in. */
+    public boolean hasPassword(String name) {
+        User user = users.get(name);
+        return user != null
+                && (!user.credentials().isEmpty()
+                        || !user.accountOrEmpty().hash().base64().isEmpty());
+    }
+
     public Optional<ScramCredential> credential(String user, ScramMechanism mechanism) {
         return Optional.ofNullable(users.get(user)).flatMap(found -> found.credential(mechanism));
     }

@@ -19,7 +19,9 @@ import akkord.protocol.policy.HostPolicy;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
 import akkord.protocol.security.Authorizer;
+import akkord.protocol.security.Caller;
 import akkord.protocol.security.QuotaChange;
+import akkord.protocol.security.Requester;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserChange;
 import java.time.Duration;
@@ -34,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the controller to change users, ACLs and quotas, and completes once this node's image shows the change, with one
@@ -59,14 +62,41 @@ public final class SecurityAdmin {
     private final MetadataCache metadata;
     private final Authorizer authorizer;
     private final Duration shownWithin;
+    private final @Nullable Requester requester;
 
     /** @param shownWithin how long to wait for this node's image; then the answer is given all the same */
     public SecurityAdmin(
             ControllerAccess controller, MetadataCache metadata, Authorizer authorizer, Duration shownWithin) {
+        this(controller, metadata, authorizer, shownWithin, null);
+    }
+
+    private SecurityAdmin(
+            ControllerAccess controller,
+            MetadataCache metadata,
+            Authorizer authorizer,
+            Duration shownWithin,
+            @Nullable Requester requester) {
+        this.requester = requester;
         this.controller = controller;
         this.metadata = metadata;
         this.authorizer = authorizer;
         this.shownWithin = shownWithin;
+    }
+
+    /** Returns an admin for one request of a client. The controller then checks its names, and counts the client among the administrators. */
+    public SecurityAdmin askedBy(Caller caller) {
+        return askedBy(caller, false);
+    }
+
+    /** @param restoring see {@link Requester#restoring} */
+    public SecurityAdmin askedBy(Caller caller, boolean restoring) {
+        if (caller.node()) return this;
+        return new SecurityAdmin(
+                controller,
+                metadata,
+                authorizer,
+                shownWithin,
+                Requester.of(caller, metadata.image().security(), restoring));
     }
 
     public CompletionStage<List<SecurityResult>> alterUsers(List<UserChange> changes) {
@@ -75,7 +105,7 @@ public final class SecurityAdmin {
                 change -> new User(change.name(), change.set()).estimatedBytes()
                         + (change.account() == null ? 0 : change.account().estimatedBytes())
                         + 20L * change.remove().size(),
-                AlterUsers::new);
+                (part, replyTo) -> new AlterUsers(part, requester, replyTo));
     }
 
     public CompletionStage<List<SecurityResult>> alterPolicies(List<HostPolicy> changes) {
@@ -93,16 +123,20 @@ public final class SecurityAdmin {
         List<Acl> ordered = acls.stream()
                 .sorted(Comparator.comparing(Acl::permission).reversed())
                 .toList();
-        return inParts(ordered, Acl::estimatedBytes, CreateAcls::new).thenApply(results -> {
-            Map<Acl, SecurityResult> byAcl = new HashMap<>();
-            for (int i = 0; i < ordered.size(); i++) byAcl.put(ordered.get(i), results.get(i));
-            return acls.stream().map(byAcl::get).toList();
-        });
+        return inParts(ordered, Acl::estimatedBytes, (part, replyTo) -> new CreateAcls(part, requester, replyTo))
+                .thenApply(results -> {
+                    Map<Acl, SecurityResult> byAcl = new HashMap<>();
+                    for (int i = 0; i < ordered.size(); i++) byAcl.put(ordered.get(i), results.get(i));
+                    return acls.stream().map(byAcl::get).toList();
+                });
     }
 
     public CompletionStage<List<SecurityResult>> deleteAcls(List<AclFilter> filters) {
         if (!authorizer.isEnabled()) return refused(filters, NO_AUTHORIZER);
-        return inParts(filters, filter -> 3L * filter.toString().length(), DeleteAcls::new);
+        return inParts(
+                filters,
+                filter -> 3L * filter.toString().length(),
+                (part, replyTo) -> new DeleteAcls(part, requester, replyTo));
     }
 
     /** @throws RefusedException {@link #NO_AUTHORIZER} */
@@ -115,7 +149,7 @@ public final class SecurityAdmin {
         return inParts(
                 changes,
                 change -> 3L * change.toString().length(),
-                (part, replyTo) -> new AlterQuotas(part, validateOnly, replyTo));
+                (part, replyTo) -> new AlterQuotas(part, validateOnly, requester, replyTo));
     }
 
     private <T> CompletionStage<List<SecurityResult>> inParts(

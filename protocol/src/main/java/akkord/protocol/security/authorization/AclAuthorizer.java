@@ -19,6 +19,7 @@ import akkord.protocol.security.Principals;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
+import akkord.protocol.security.SecurityImage;
 import akkord.protocol.security.User;
 import akkord.protocol.security.UserGroups;
 import java.util.Collections;
@@ -69,6 +70,13 @@ public final class AclAuthorizer implements Authorizer {
                         () -> metadata.image().security().acls(),
                         name -> metadata.image().topic(name),
                         () -> metadata.image().security().users())
+                : NONE;
+    }
+
+    /** As {@link #of(BrokerSettings, MetadataCache)}, for an image that need not be the current one. It knows no virtual host's queues. */
+    public static Authorizer of(BrokerSettings settings, SecurityImage image) {
+        return isEnabledBy(settings)
+                ? new AclAuthorizer(settings, image::acls, name -> Optional.empty(), image::users)
                 : NONE;
     }
 

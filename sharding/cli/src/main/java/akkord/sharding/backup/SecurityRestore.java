@@ -73,6 +73,7 @@ final class SecurityRestore implements StateKind.Import {
             AlterQuotaRequest set = AlterQuotaRequest.newBuilder()
                     .setHolder(quota.getHolder())
                     .putAllSet(quota.getLimitsMap())
+                    .setRestoring(true)
                     .build();
             if (!limited.contains(quota.getHolder())) Retries.of(() -> node.call(SecurityMethods.ALTER_QUOTA, set));
         }
@@ -82,6 +83,7 @@ final class SecurityRestore implements StateKind.Import {
                 .toList();
         for (int from = 0; from < acls.size(); from += ACLS_AT_A_TIME) {
             AddAclsRequest add = AddAclsRequest.newBuilder()
+                    .setRestoring(true)
                     .addAllRules(acls.subList(from, Math.min(acls.size(), from + ACLS_AT_A_TIME)))
                     .build();
             Retries.of(() -> node.call(SecurityMethods.ADD_ACLS, add));

@@ -61,11 +61,18 @@ public final class SecurityService implements Security {
     private final DoorSecurity security;
     private final SecurityAdmin admin;
     private final MetadataCache metadata;
+    private final SpaceRuleRemoval spaceRules;
     private final Executor hashing;
 
     /** @param hashing may be blocked for the milliseconds that hashing a password takes */
     public SecurityService(
-            Caller caller, DoorSecurity security, SecurityAdmin admin, MetadataCache metadata, Executor hashing) {
+            Caller caller,
+            DoorSecurity security,
+            SecurityAdmin admin,
+            MetadataCache metadata,
+            SpaceRuleRemoval spaceRules,
+            Executor hashing) {
+        this.spaceRules = spaceRules;
         this.caller = caller;
         this.security = security;
         this.admin = admin;
@@ -78,8 +85,8 @@ public final class SecurityService implements Security {
         if (in.getPassword().isEmpty()) throw new RefusedException(ErrorCode.INVALID_REQUEST, "the password is empty");
         boolean existed = image().users().containsKey(in.getName());
         return CompletableFuture.supplyAsync(() -> User.withPassword(in.getName(), in.getPassword()), hashing)
-                .thenCompose(user ->
-                        done(admin.alterUsers(List.of(new UserChange(user.name(), user.credentials(), List.of())))))
+                .thenCompose(user -> done(admin.askedBy(caller)
+                        .alterUsers(List.of(new UserChange(user.name(), user.credentials(), List.of())))))
                 .thenApply(results ->
                         SetUserResponse.newBuilder().setExisted(existed).build());
     }
@@ -96,8 +103,8 @@ public final class SecurityService implements Security {
                                         .credentials()
                                 : List.<ScramCredential>of(),
                         hashing)
-                .thenCompose(credentials ->
-                        done(admin.alterUsers(List.of(new UserChange(in.getName(), credentials, List.of(), change)))))
+                .thenCompose(credentials -> done(admin.askedBy(caller)
+                        .alterUsers(List.of(new UserChange(in.getName(), credentials, List.of(), change)))))
                 .thenApply(results ->
                         SetUserResponse.newBuilder().setExisted(existed).build());
     }
@@ -121,7 +128,9 @@ public final class SecurityService implements Security {
         User user = image().users().get(in.getName());
         if (user == null)
             throw new RefusedException(ErrorCode.RESOURCE_NOT_FOUND, "there is no user \"" + in.getName() + "\"");
-        return done(admin.alterUsers(List.of(new UserChange(user.name(), List.of(), mechanisms(user)))))
+        // The rules go last, because the controller may refuse the removal.
+        return done(admin.askedBy(caller).alterUsers(List.of(UserChange.removalOf(user))))
+                .thenCompose(removed -> spaceRules.remove(user.name()))
                 .thenApply(results -> RemoveUserResponse.getDefaultInstance());
     }
 
@@ -134,8 +143,10 @@ public final class SecurityService implements Security {
 
     @Override
     public CompletionStage<AddAclsResponse> addAcls(AddAclsRequest in) {
-        return done(admin.createAcls(
-                        in.getRulesList().stream().map(SecurityMessages::acl).toList()))
+        return done(admin.askedBy(caller, in.getRestoring())
+                        .createAcls(in.getRulesList().stream()
+                                .map(SecurityMessages::acl)
+                                .toList()))
                 .thenApply(results -> AddAclsResponse.getDefaultInstance());
     }
 
@@ -160,7 +171,7 @@ public final class SecurityService implements Security {
                 .map(SecurityMessages::acl)
                 .map(AclFilter::exactly)
                 .toList();
-        return done(admin.deleteAcls(filters)).thenApply(results -> RemoveAclsResponse.newBuilder()
+        return done(admin.askedBy(caller).deleteAcls(filters)).thenApply(results -> RemoveAclsResponse.newBuilder()
                 .addAllRemoved(SecurityMessages.rules(results.stream().flatMap(result -> result.deleted().stream())))
                 .build());
     }
@@ -168,14 +179,16 @@ public final class SecurityService implements Security {
     @Override
     public CompletionStage<MemberList> addMembers(MembersRequest in) {
         List<Acl> stored = SecurityMessages.acls(in);
-        return done(admin.createAcls(stored)).thenApply(results -> SecurityMessages.members(stored.stream()));
+        return done(admin.askedBy(caller).createAcls(stored))
+                .thenApply(results -> SecurityMessages.members(stored.stream()));
     }
 
     @Override
     public CompletionStage<MemberList> removeMembers(MembersRequest in) {
-        return done(admin.deleteAcls(SecurityMessages.acls(in).stream()
-                        .map(AclFilter::exactly)
-                        .toList()))
+        return done(admin.askedBy(caller)
+                        .deleteAcls(SecurityMessages.acls(in).stream()
+                                .map(AclFilter::exactly)
+                                .toList()))
                 .thenApply(results ->
                         SecurityMessages.members(results.stream().flatMap(result -> result.deleted().stream())));
     }
@@ -223,7 +236,7 @@ public final class SecurityService implements Security {
 
     @Override
     public CompletionStage<AlterQuotaResponse> alterQuota(AlterQuotaRequest in) {
-        return done(admin.alterQuotas(List.of(SecurityMessages.change(in)), false))
+        return done(admin.askedBy(caller, in.getRestoring()).alterQuotas(List.of(SecurityMessages.change(in)), false))
                 .thenApply(results -> AlterQuotaResponse.getDefaultInstance());
     }
 

@@ -1,5 +1,7 @@
 package akkord.protocol.services.wiring;
 
+import akkord.protocol.services.security.SpaceRuleRemoval;
+import akkord.protocol.grpc.v1.Mqtt;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.config.GroupConfigs;
@@ -291,7 +293,7 @@ public final class CoreServices implements ServiceModule {
                 caller,
                 context.security(),
                 parts.securityAdmin,
-                context.metadata(),
+                context.metadata(), new SpaceRuleRemoval(context.metadata(), () -> parts.collected.get().ownClient().service(Mqtt.class)),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")));
     }
 

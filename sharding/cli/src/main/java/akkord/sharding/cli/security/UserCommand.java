@@ -90,7 +90,7 @@ public final class UserCommand {
 
     @Command(
             name = "remove",
-            description = "Remove a user. Its ACLs and quotas stay.",
+            description = "Remove a user with its ACLs, roles, groups, quotas and rules for topic filters.",
             footer = {"", "Example:", "  akkord user remove alice"})
     void remove(@Mixin NodeCall node, @Parameters(paramLabel = "USER", description = "The user's name.") String name)
             throws InterruptedException {

@@ -28,10 +28,8 @@ final class AlterClientQuotasHandler implements RequestHandler<AlterClientQuotas
 
     @Override
     public void handle(Call call, AlterClientQuotasRequestData request) {
-        EntryOutcome.ofEach(
-                        request.entries(),
-                        AlterClientQuotasHandler::change,
-                        changes -> admin.alterQuotas(changes, request.validateOnly()))
+        EntryOutcome.ofEach(request.entries(), AlterClientQuotasHandler::change, changes -> admin.askedBy(call.caller())
+                        .alterQuotas(changes, request.validateOnly()))
                 .thenApply(outcomes ->
                         outcomes.stream().map(AlterClientQuotasHandler::result).toList())
                 .thenAccept(results -> call.answer(new AlterClientQuotasResponseData().setEntries(results)));

@@ -37,7 +37,10 @@ final class AlterUsersHandler implements RequestHandler<AlterUserScramCredential
             byUser.computeIfAbsent(upsertion.name(), RequestedChange::new)
                     .upsertions()
                     .add(upsertion);
-        EntryOutcome.ofEach(List.copyOf(byUser.values()), AlterUsersHandler::change, admin::alterUsers)
+        EntryOutcome.ofEach(
+                        List.copyOf(byUser.values()),
+                        AlterUsersHandler::change,
+                        admin.askedBy(call.caller())::alterUsers)
                 .thenApply(outcomes ->
                         outcomes.stream().map(AlterUsersHandler::result).toList())
                 .thenAccept(results -> call.answer(new AlterUserScramCredentialsResponseData().setResults(results)));

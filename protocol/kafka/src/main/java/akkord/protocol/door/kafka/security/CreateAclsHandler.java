@@ -17,7 +17,7 @@ final class CreateAclsHandler implements RequestHandler<CreateAclsRequestData> {
 
     @Override
     public void handle(Call call, CreateAclsRequestData request) {
-        EntryOutcome.ofEach(request.creations(), WireAcls::acl, admin::createAcls)
+        EntryOutcome.ofEach(request.creations(), WireAcls::acl, admin.askedBy(call.caller())::createAcls)
                 .thenApply(outcomes ->
                         outcomes.stream().map(CreateAclsHandler::result).toList())
                 .thenAccept(results -> call.answer(new CreateAclsResponseData().setResults(results)));

@@ -20,7 +20,7 @@ final class DeleteAclsHandler implements RequestHandler<DeleteAclsRequestData> {
 
     @Override
     public void handle(Call call, DeleteAclsRequestData request) {
-        EntryOutcome.ofEach(request.filters(), WireAcls::filter, admin::deleteAcls)
+        EntryOutcome.ofEach(request.filters(), WireAcls::filter, admin.askedBy(call.caller())::deleteAcls)
                 .thenApply(outcomes ->
                         outcomes.stream().map(DeleteAclsHandler::result).toList())
                 .thenAccept(results -> call.answer(new DeleteAclsResponseData().setFilterResults(results)));
