@@ -25,33 +25,26 @@ import org.junit.jupiter.api.Test;
 @Tag("archunit")
 class RecoveredStateTest {
 
-    private static final Map<StateKind, List<String>> RECOVERED = Map.of(
-            StateKind.SCHEMAS,
-            List.of("PersistentRegistry"),
-            StateKind.SETTINGS,
-            List.of("image.nodeConfig"),
-            StateKind.TOPICS,
-            List.of("image.topics", "CatalogKeeper", "TableKeeper"),
-            StateKind.GROUPS,
-            List.of("GroupCoordinator", "GroupDirectory", "ShareKeeper", "image.groupConfig"),
-            StateKind.EXCHANGES,
-            List.of("PersistentTopology", "security.policies"),
-            StateKind.QUEUES,
-            List.of("QueueKeeper"),
-            StateKind.MQTT,
-            List.of("__mqtt_state", "__mqtt_retained"),
-            StateKind.MIRRORS,
-            List.of("image.mirrors"),
-            StateKind.LIVE_QUERIES,
-            List.of("__live_queries"),
-            StateKind.SECURITY,
-            List.of("security.users", "security.acls", "security.quotas"));
+    private static final Map<StateKind, List<String>> RECOVERED = Map.ofEntries(
+            Map.entry(StateKind.SCHEMAS, List.of("PersistentRegistry")),
+            Map.entry(StateKind.SETTINGS, List.of("image.nodeConfig")),
+            Map.entry(StateKind.TOPICS, List.of("image.topics", "CatalogKeeper", "TableKeeper")),
+            Map.entry(
+                    StateKind.GROUPS,
+                    List.of("GroupCoordinator", "GroupDirectory", "ShareKeeper", "image.groupConfig")),
+            Map.entry(StateKind.EXCHANGES, List.of("PersistentTopology", "security.policies")),
+            Map.entry(StateKind.QUEUES, List.of("QueueKeeper")),
+            Map.entry(StateKind.MQTT, List.of("__mqtt_state", "__mqtt_retained")),
+            Map.entry(StateKind.MIRRORS, List.of("image.mirrors")),
+            Map.entry(StateKind.LIVE_QUERIES, List.of("__live_queries")),
+            Map.entry(StateKind.AUDIT, List.of("__audit_log")),
+            Map.entry(StateKind.SECURITY, List.of("security.users", "security.acls", "security.quotas")));
 
     private static final Map<String, List<String>> NOT_NEEDED = Map.of(
             "its parts are listed",
             List.of("Controller", "image.security"),
             "it describes the lost cluster itself",
-            List.of("image.version", "image.clusterId", "image.controllerNode", "image.nodes", "__audit_log"),
+            List.of("image.version", "image.clusterId", "image.controllerNode", "image.nodes"),
             "it knows topics and queues by their ids, and recovered ones have new ids",
             List.of("CopyLedger"),
             "it is derived",

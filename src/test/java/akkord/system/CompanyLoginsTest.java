@@ -203,7 +203,7 @@ class CompanyLoginsTest {
                                 "--password-file=" + folder.resolve("password"))
                         .succeeded()
                         .err())
-                .contains("__audit_log is left out");
+                .doesNotContain("left out");
     }
 
     @Test

@@ -14,6 +14,7 @@ import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.DoorRow;
 import akkord.sharding.node.NodeStop.Step;
 import akkord.sharding.settings.OptionalProtocol;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,10 +55,10 @@ final class Doors {
     }
 
     /** @param threads runs each task on a thread of its own, since a door's preparation may block */
-    Doors(ActorSystem<?> system, DoorContext context, List<DoorRow> rows, Executor threads) {
+    Doors(ActorSystem<?> system, DoorContext context, Path dataFolder, List<DoorRow> rows, Executor threads) {
         this.system = system;
         CompletableFuture<NodeModules> built =
-                CompletableFuture.supplyAsync(() -> new NodeModules(system, context), threads);
+                CompletableFuture.supplyAsync(() -> new NodeModules(system, context, dataFolder), threads);
         modules = built;
         doors = rows.stream()
                 .filter(DoorRow::isOn)

@@ -7,12 +7,14 @@ import akkord.protocol.services.mirror.MirrorServices;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.services.queue.wiring.QueueServices;
-import akkord.protocol.services.security.AuditTopic;
+import akkord.protocol.services.security.AuditWriter;
 import akkord.protocol.services.space.SpaceAccess;
 import akkord.protocol.services.sql.SqlServices;
 import akkord.protocol.services.wiring.CoreServices;
 import akkord.protocol.services.wiring.ServiceParts;
 import com.google.common.base.Suppliers;
+import java.io.IOException;
+import java.nio.file.Path;
 
 /** The modules that bring a node's services. The node uses them directly; doors get only {@link #forDoors}. */
 final class NodeModules {
@@ -25,10 +27,11 @@ final class NodeModules {
     final DoorContext context;
     private final OwnServices forDoors;
 
-    NodeModules(ActorSystem<?> system, DoorContext context) {
+    NodeModules(ActorSystem<?> system, DoorContext context, Path dataFolder) {
         this.context = context;
         ServiceParts parts = new ServiceParts(system, context, this::forDoors);
-        if (system.settings().config().getBoolean("akkord.security.audit-topic")) startAuditTopic(parts);
+        if (system.settings().config().getBoolean("akkord.security.audit-topic"))
+            startAuditWriter(parts, dataFolder.resolve("audit"));
         fetch = parts.fetch;
         queues = new QueueServices(parts);
         mirrors = new MirrorServices(parts);
@@ -38,15 +41,16 @@ final class NodeModules {
         serveSpace();
     }
 
-    private static void startAuditTopic(ServiceParts parts) {
-        AuditTopic audit = new AuditTopic(
-                parts.context.nodeId(),
-                parts.context.metadata(),
-                parts.creation,
-                parts.produce,
-                parts.system.executionContext());
-        audit.start();
-        NodeStop.at(parts.system, NodeStop.Step.DRAIN_DOORS, "the audit topic", audit::stop);
+    private static void startAuditWriter(ServiceParts parts, Path folder) {
+        try {
+            AuditWriter audit =
+                    new AuditWriter(parts.context.nodeId(), parts.auditTopic, folder, parts.system.executionContext());
+            audit.start();
+            NodeStop.at(parts.system, NodeStop.Step.DRAIN_DOORS, "the audit topic", audit::stop);
+        } catch (IOException unreadable) {
+            throw new StartFailedException(
+                    "the audit events in " + folder + " cannot be read: " + unreadable, unreadable);
+        }
     }
 
     /** Routes and rules also serve AMQP and STOMP, so a node without an MQTT port builds the space too, at its first use. */

@@ -384,7 +384,7 @@ final class NodeStart {
                 planes.catchUp(),
                 planes.control().quorum()::latest)));
         rows.addAll(moreDoors);
-        Doors doors = new Doors(planes.actors(), context, rows, BESIDE);
+        Doors doors = new Doors(planes.actors(), context, settings.dataFolder(), rows, BESIDE);
         planes.groups().deadLetters(doors.modules().thenApply(built -> built.core.deadLetters()));
         planes.groups().delayedRecords(doors.modules().thenApply(built -> built.core.delayedRecords()));
         planes.groups().recordKeys(doors.modules().thenApply(built -> built.core.recordKeys()));

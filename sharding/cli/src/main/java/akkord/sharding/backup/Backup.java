@@ -68,9 +68,10 @@ public final class Backup {
         try (NodeClients cluster = new NodeClients(node, connect)) {
             BackupContents contents = takeAgainIfHoldIsLost(cluster, topics, destination);
             remarkOnMirrors(cluster, destination.topicsWithCopiedMarkers());
-            if (contents.getTopicsList().stream().anyMatch(StateKind::isAuditLog))
-                listener.remark(
-                        "the audit topic " + TopicName.AUDIT_LOG + " is left out: to keep it, read it with a consumer");
+            if (contents.getTopicsList().stream()
+                    .anyMatch(topic -> StateKind.isAuditLog(topic) && topic.getPartitionsCount() == 0))
+                listener.remark("the audit topic " + TopicName.AUDIT_LOG
+                        + " is left out: upgrade all nodes to have it in backups");
             return contents;
         }
     }

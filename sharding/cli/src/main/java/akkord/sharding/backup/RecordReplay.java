@@ -130,7 +130,7 @@ final class RecordReplay implements AutoCloseable {
         }
     }
 
-    private static NewRecord record(BatchReader records) throws IOException {
+    static NewRecord record(BatchReader records) throws IOException {
         NewRecord.Builder record = NewRecord.newBuilder().setTimestampMs(records.timestampMillis());
         ByteString key = records.key();
         if (key != null) record.setKey(key);

@@ -1,7 +1,6 @@
 package akkord.sharding.backup;
 
 import akkord.protocol.config.IcebergTopics;
-import akkord.protocol.config.TopicName;
 import akkord.protocol.grpc.v1.BackupContents;
 import akkord.protocol.grpc.v1.BackupTopic;
 import akkord.protocol.grpc.v1.DescribeTopicRequest;
@@ -80,8 +79,6 @@ public final class Restore {
                 .forEach(topic -> topic.putAllConfig(IcebergTopics.afterRestore(topic.getConfigMap(), topic.getId())));
         job = new RestoreJob(node, files, withOrigins.build(), options, progress);
         for (StateKind kind : StateKind.values()) imports.put(kind, kind.importer(job));
-        if (contents.getTopicsList().stream().anyMatch(StateKind::isAuditLog))
-            job.leftOut.add("the audit topic " + TopicName.AUDIT_LOG + ", which no backup, snapshot or mirror copies");
     }
 
     /** Whether an interrupted restore has used this very backup or snapshot. */

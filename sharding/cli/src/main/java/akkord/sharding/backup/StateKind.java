@@ -26,6 +26,8 @@ public enum StateKind {
     MQTT("MQTT's state", StateKind::inCut, job -> job.topics::startMqtt, ofTopics(StateKind::isMqtt)),
     MIRRORS("mirrors", StateExport::mirrors, MirrorRestore::new, BackupContents::getMirrors),
     LIVE_QUERIES("live queries", StateKind::inCut, LiveQueryRestore::new, LiveQueryRestore::version),
+    /** Its version is constant, because the logins of a promotion itself add events at the source. */
+    AUDIT("audit events", StateKind::inCut, AuditRestore::new, contents -> ""),
     /** Last, because the ACLs may take the caller's rights away. */
     SECURITY("users, ACLs and quotas", StateExport::security, SecurityRestore::new, BackupContents::getSecurity);
 
@@ -84,7 +86,6 @@ public enum StateKind {
         return !BackedUpQueues.isQueue(topic) && !isMqtt(topic) && !topic.getInternal();
     }
 
-    /** Whether it is the audit topic, of which backups and snapshots have only the name. */
     public static boolean isAuditLog(BackupTopic topic) {
         return topic.getInternal() && topic.getName().equals(TopicName.AUDIT_LOG);
     }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 final class AuditedCalls {
     /** Matches by the verb, so that new methods are recorded too. */
     private static final Pattern CHANGES = Pattern.compile(
-            ".*/(Set(?!Offsets)|Add|Remove|Alter|Update|Create|Delete|Purge|Import|Restore(User|Settings)|Upgrade|Promote|Pause|Resume|Drain|Undrain|Move|Kick|Bind|Unbind).*");
+            ".*/(Set(?!Offsets)|Add|Remove|Alter|Update|Create|Delete|Purge|Import|Restore(User|Settings|AuditEvents)|Upgrade|Promote|Pause|Resume|Drain|Undrain|Move|Kick|Bind|Unbind).*");
 
     private AuditedCalls() {}
 

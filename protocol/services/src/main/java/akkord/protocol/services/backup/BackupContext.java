@@ -10,6 +10,7 @@ import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.services.access.PeerClients;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.security.AuditTopic;
 import akkord.protocol.services.security.SecurityCopies;
 import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.transaction.TransactionAccess;
@@ -33,6 +34,7 @@ public record BackupContext(
         KeeperAccess queues,
         PeerClients<BackupsClient> peers,
         SecurityCopies security,
+        AuditTopic audit,
         int requestBytesMax,
         Predicate<TopicImage> isCompacted,
         LiveSettings settings) {}

@@ -6,10 +6,10 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import akkord.protocol.backup.BackupHolds;
 import akkord.protocol.backup.StoredTopics;
+import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.BrokerSpaceKeys;
 import akkord.protocol.config.InheritedRetention;
 import akkord.protocol.config.RestoreSteps;
-import akkord.protocol.config.TopicName;
 import akkord.protocol.controller.ControllerCommand.AlterConfigs;
 import akkord.protocol.controller.ControllerCommand.ConfigChange;
 import akkord.protocol.controller.ControllerCommand.ConfigOp;
@@ -43,6 +43,7 @@ import akkord.protocol.grpc.v1.ReadBatchesResponse;
 import akkord.protocol.grpc.v1.ReadSecurityRequest;
 import akkord.protocol.grpc.v1.ReadSnapshotRequest;
 import akkord.protocol.grpc.v1.ReadSnapshotResponse;
+import akkord.protocol.grpc.v1.RestoreAuditEventsRequest;
 import akkord.protocol.grpc.v1.RestoreBatchesRequest;
 import akkord.protocol.grpc.v1.RestoreLiveQueryRequest;
 import akkord.protocol.grpc.v1.RestoreResponse;
@@ -57,6 +58,7 @@ import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.services.common.GrpcStatuses;
+import akkord.protocol.services.security.AuditTopic;
 import akkord.protocol.services.security.SecurityCopies;
 import akkord.protocol.transaction.TransactionListing;
 import akkord.protocol.transaction.TransactionPhase;
@@ -177,8 +179,6 @@ public final class BackupsService implements Backups {
                         InheritedRetention.of(topic.config(), context.settings().now()))
                 .setInternal(topic.internal())
                 .setMirrored(topic.isReadOnly());
-        // The audit topic is listed without partitions, so that backups and restores can name it as left out.
-        if (topic.internal() && topic.name().equals(TopicName.AUDIT_LOG)) return described.build();
         for (int number = 0; number < topic.partitions().size(); number++)
             described.addPartitionsBuilder().setPartition(number);
         return described.build();
@@ -311,6 +311,16 @@ public final class BackupsService implements Backups {
         return RecoveryCalls.OfNode.get(system)
                 .restoreLiveQuery(in)
                 .thenApply(done -> RestoreResponse.getDefaultInstance());
+    }
+
+    @Override
+    public CompletionStage<RestoreResponse> restoreAuditEvents(RestoreAuditEventsRequest in) {
+        List<LogRecord> events = AuditTopic.restored(in.getEvents());
+        return context.audit()
+                .open()
+                .thenCompose(topic -> alter(new ConfigChange(
+                        topic.name(), null, false, set(AuditTopic.toKeepFor(topic, in.getRetentionMs())))))
+                .thenCompose(response -> context.audit().append(events).thenApply(offset -> response));
     }
 
     private static List<ConfigOp> set(Map<String, String> config) {

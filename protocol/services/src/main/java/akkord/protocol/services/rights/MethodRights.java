@@ -193,6 +193,7 @@ public final class MethodRights {
             row("Backups/TakeSnapshot").needsOnCluster(ALTER),
             row("Backups/PromoteSite").needsOnCluster(ALTER),
             row("Backups/RestoreLiveQuery").needsOnCluster(ALTER),
+            row("Backups/RestoreAuditEvents").needsOnCluster(ALTER),
             // MQTT. A route or a rule can grant access to any topic, so it needs the right that can also grant any ACL.
             row("Mqtt/SetRoute").needsOnCluster(ALTER),
             row("Mqtt/RemoveRoute").needsOnCluster(ALTER),

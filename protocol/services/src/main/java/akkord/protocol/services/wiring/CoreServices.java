@@ -1,7 +1,5 @@
 package akkord.protocol.services.wiring;
 
-import akkord.protocol.services.security.SpaceRuleRemoval;
-import akkord.protocol.grpc.v1.Mqtt;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akkord.protocol.config.GroupConfigs;
@@ -19,6 +17,7 @@ import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.Groups;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.MonitorClient;
+import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.OrderedKeys;
 import akkord.protocol.grpc.v1.Payloads;
 import akkord.protocol.grpc.v1.Peers;
@@ -80,6 +79,7 @@ import akkord.protocol.services.rights.MethodRow;
 import akkord.protocol.services.roster.ClientAdminService;
 import akkord.protocol.services.security.SecurityCopies;
 import akkord.protocol.services.security.SecurityService;
+import akkord.protocol.services.security.SpaceRuleRemoval;
 import akkord.protocol.services.topic.TopicContext;
 import akkord.protocol.services.topic.TopicCreation;
 import akkord.protocol.services.topic.TopicsService;
@@ -233,6 +233,7 @@ public final class CoreServices implements ServiceModule {
                         context.queues(),
                         new PeerClients<>(context.peers(system), BackupsClient::create, channel -> channel),
                         new SecurityCopies(parts.securityAdmin),
+                        parts.auditTopic,
                         context.broker().requestBytesMax(),
                         topic -> configs.of(topic).cleanupPolicy().compacts()
                                 || topic.config().containsKey(QueueConfig.KEY),
@@ -293,7 +294,10 @@ public final class CoreServices implements ServiceModule {
                 caller,
                 context.security(),
                 parts.securityAdmin,
-                context.metadata(), new SpaceRuleRemoval(context.metadata(), () -> parts.collected.get().ownClient().service(Mqtt.class)),
+                context.metadata(),
+                new SpaceRuleRemoval(
+                        context.metadata(),
+                        () -> parts.collected.get().ownClient().service(Mqtt.class)),
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("akkord.door-dispatcher")));
     }
 

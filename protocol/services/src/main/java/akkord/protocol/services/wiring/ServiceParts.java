@@ -18,6 +18,7 @@ import akkord.protocol.services.produce.ProduceContext;
 import akkord.protocol.services.registry.RegistryContext;
 import akkord.protocol.services.registry.SchemasService;
 import akkord.protocol.services.relay.LeaderReads;
+import akkord.protocol.services.security.AuditTopic;
 import akkord.protocol.services.topic.TopicCreation;
 import java.util.function.Supplier;
 
@@ -31,6 +32,7 @@ public final class ServiceParts {
     public final ProduceCall produce;
     public final Schemas schemas;
     public final SecurityAdmin securityAdmin;
+    public final AuditTopic auditTopic;
     public final GuardContext guards;
 
     /** The services of all modules, for a service that calls others. Not available until all modules are built. */
@@ -84,5 +86,6 @@ public final class ServiceParts {
                 settings.recheckInterval(),
                 settings.quotaWaitMax());
         produce = new ProduceCall(system, writing);
+        auditTopic = new AuditTopic(context.metadata(), creation, produce);
     }
 }
