@@ -62,10 +62,6 @@ public final class BrokerBalanceKeys {
 
     private BrokerBalanceKeys() {}
 
-    public static boolean has(String name) {
-        return ALL.stream().anyMatch(key -> key.name().equals(name));
-    }
-
     /** Why these cannot be set for a single node, INVALID_CONFIG. */
     public static Optional<Refusal> validateForOneNode(Set<String> names) {
         return names.stream()

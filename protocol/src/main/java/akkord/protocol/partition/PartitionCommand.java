@@ -72,8 +72,7 @@ public sealed interface PartitionCommand extends PartitionMessage {
 
     /**
      * Appends batches of another cluster or of a backup at their own offsets. Only the leader takes it. It is answered like an append
-     * with {@link Acks#ALL}, when the whole log is committed; the result's base offset is where the first batch or gap began. The
-     * caller checks {@link akkord.protocol.metadata.Feature#COPIED_BATCHES}.
+     * with {@link Acks#ALL}, when the whole log is committed; the result's base offset is where the first batch or gap began.
      *
      * <ul>
      *   <li>Offsets, timestamps, compression, producer epochs and sequences are kept. Only lengths, checksums and the order of offsets

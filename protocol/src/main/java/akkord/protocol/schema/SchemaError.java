@@ -21,7 +21,7 @@ public enum SchemaError {
     ID_CONFLICT(42207),
     INVALID_SUBJECT(42208),
     TOO_LARGE(42209),
-    /** The cluster's feature level is too low. Confluent has no such code. */
+    /** The node has no schema registry. Confluent has no such code. */
     NOT_ENABLED(50101),
     /** The request may succeed in a moment. Confluent has no such code. */
     UNAVAILABLE(50301);

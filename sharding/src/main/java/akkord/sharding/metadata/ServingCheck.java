@@ -7,7 +7,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akkord.protocol.domain.TopicPartition;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
@@ -36,7 +35,7 @@ import java.util.concurrent.TimeoutException;
 /** Asks all nodes whether they know new topics and serve their partitions, and answers the same question for this node. */
 public final class ServingCheck {
 
-    /** Serialized between nodes, from {@link Feature#SERVING_CHECK} on. */
+    /** Serialized between nodes. */
     public sealed interface Message {}
 
     record Query(long version, List<String> topics, ActorRef<Status> replyTo) implements Message {}

@@ -4,7 +4,6 @@ import akkord.protocol.codec.LogRecord;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FenceRequest;
 import akkord.protocol.grpc.v1.FenceResponse;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.CopyId;
 import java.util.List;
@@ -20,7 +19,7 @@ public interface OwnWrites extends Appender.Store {
     /** Returns the topic's routing rule, for a caller that must know a record's partition before it writes. */
     ToIntFunction<LogRecord> router(TopicImage topic);
 
-    /** Appends records that have the header of a {@link CopyId}, unless the topic has them. Needs {@link Feature#QUEUE_COPIES}. */
+    /** Appends records that have the header of a {@link CopyId}, unless the topic has them. */
     CompletionStage<Long> appendCopies(TopicPartition partition, List<LogRecord> records);
 
     CompletionStage<Long> newProducerId();

@@ -63,8 +63,4 @@ final class InputFiles {
         String line = Quantities.grouped(record - file.getKey() + 1);
         return file.getValue().equals(STANDARD_INPUT) ? "Line " + line : file.getValue() + ", line " + line;
     }
-
-    static String nameForPeople(String name) {
-        return name.equals(STANDARD_INPUT) ? "Standard input" : name;
-    }
 }

@@ -69,7 +69,7 @@ public final class DurableQueues {
         return new Chores(context, catalog, keepers, reader, letters, commits);
     }
 
-    /** Stores the messages and applies the settlements, all or none. Checks no rights, and needs {@link Feature#QUEUE_COMMITS}. */
+    /** Stores the messages and applies the settlements, all or none. Checks no rights. */
     public CompletionStage<Void> commit(CommitWork work) {
         return completedFuture(work).thenCompose(commits::commit);
     }
