@@ -3,6 +3,7 @@ package akkord.protocol.door.mqtt.admin;
 import akkord.protocol.door.mqtt.cluster.Broker;
 import akkord.protocol.door.mqtt.packet.Version;
 import akkord.protocol.door.mqtt.state.Pages;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.ListMqttClientsRequest;
 import akkord.protocol.grpc.v1.ListMqttClientsResponse;
 import akkord.protocol.grpc.v1.ListMqttRetainedRequest;
@@ -62,7 +63,7 @@ final class Listings {
                 .sync()
                 .thenCompose(synced -> {
                     ReadMqttShardsRequest.Builder request =
-                            broker.retained().request(broker.state().shards()).setLevelPrefix(in.getPrefix());
+                            broker.retained().request(Shards.SPREAD).setLevelPrefix(in.getPrefix());
                     if (in.hasAfter()) request.setAfter(in.getAfter());
                     return scan(request, limit, MqttShardPage.getDefaultInstance());
                 })

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.config.BrokerSpaceKeys;
 import akkord.protocol.config.TopicName;
-import akkord.protocol.domain.RefusedException;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.mqtt.cluster.Broker;
@@ -15,6 +14,7 @@ import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.Owner;
 import akkord.protocol.door.mqtt.state.Pages;
+import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.grpc.v1.AlterNodeConfigRequest;
@@ -49,7 +49,6 @@ import akkord.protocol.grpc.v1.SetMqttRouteRequest;
 import akkord.protocol.grpc.v1.SetMqttRouteResponse;
 import akkord.protocol.grpc.v1.SetMqttRuleRequest;
 import akkord.protocol.grpc.v1.SetMqttRuleResponse;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.Principals;
 import akkord.protocol.services.client.CallFailure;
@@ -218,9 +217,6 @@ public final class MqttAdmin implements Mqtt {
     /** The start is stored first, so that the existing bindings get every message from the join on. */
     @Override
     public CompletionStage<JoinSpacesResponse> joinSpaces(JoinSpacesRequest in) {
-        Feature.ONE_SPACE.refusalAt(broker.metadata().image().featureLevel()).ifPresent(why -> {
-            throw new RefusedException(why);
-        });
         SpaceAccess access = broker.services().space();
         if (access.isJoined()) return completedFuture(JoinSpacesResponse.getDefaultInstance());
         AlterNodeConfigRequest join = AlterNodeConfigRequest.newBuilder()
@@ -276,8 +272,7 @@ public final class MqttAdmin implements Mqtt {
             if (in.getEndSession()) kicked.setSessionExpirySeconds(0);
             StateChange change =
                     StateKey.presence(entry.getKey(), owner.token()).set(kicked.build());
-            writes.add(
-                    state.write(state.shardOf(entry.getKey()), List.of(change)).toCompletableFuture());
+            writes.add(state.write(Shards.of(entry.getKey()), List.of(change)).toCompletableFuture());
         }
         return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
                 .thenCompose(written -> broker.watches().sync())

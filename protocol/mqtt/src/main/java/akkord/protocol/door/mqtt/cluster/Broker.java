@@ -10,6 +10,7 @@ import akkord.protocol.codec.LogRecord;
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
+import akkord.protocol.door.mqtt.migration.ShardMigration;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.shard.HeldShards;
@@ -22,7 +23,6 @@ import akkord.protocol.door.mqtt.state.Owners;
 import akkord.protocol.door.mqtt.state.Reaper;
 import akkord.protocol.door.mqtt.state.RetainedLimit;
 import akkord.protocol.door.mqtt.state.SessionLimit;
-import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttOffset;
 import akkord.protocol.grpc.v1.MqttPresence;
 import akkord.protocol.grpc.v1.MqttShardTotals;
@@ -30,8 +30,8 @@ import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
 import akkord.protocol.memory.core.Pool;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.LeaderEpochs;
@@ -58,9 +58,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Builds, starts and stops the parts that a node's MQTT connections share. Without an MQTT port, only its space is used. Any thread. */
 public final class Broker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
     /** Work that is not urgent is done in every so many sweeps. */
     private static final int SWEEPS_PER_CLEANUP = 60;
@@ -99,6 +103,7 @@ public final class Broker {
     private final KnownOffsets known = new KnownOffsets();
     private final ActorRef<ShardUpkeep.Command> shardUpkeep;
     private final Executor serial;
+    private final Executor disk;
     private final ActorRef<SessionUpkeep.Command> upkeep;
     private final TakeoverCleanup takeovers;
     private final SharedSubscriptions shares;
@@ -172,7 +177,7 @@ public final class Broker {
         retainedFanOut.passOpenTransactions();
         retainedFanOut.readInBackground();
         DispatcherSelector diskThreads = DispatcherSelector.fromConfig("akkord.mqtt-dispatcher");
-        Executor disk = system.dispatchers().lookup(diskThreads);
+        disk = system.dispatchers().lookup(diskThreads);
         long expirySecondsMax = settings.session().sessionExpirySecondsMax();
         usage = new ClusterUsage(settings, state, shard -> held().get(shard));
         retainedLimit = new RetainedLimit(usage);
@@ -191,10 +196,10 @@ public final class Broker {
                 context.folders().all().get(0).path().resolve("mqtt-cache"),
                 memory.limits().heapBytes() / CACHE_BUDGET_DIVISOR);
         queries = new ShardQueries(held, nodes::otherHolder, context.peers(system), settings.stateTimeout());
-        watches = new SessionWatches(state, queries, sessions, expirySecondsMax, system.executionContext());
+        watches = new SessionWatches(queries, sessions, expirySecondsMax, system.executionContext());
         sessionLimit = new SessionLimit(
                 usage, () -> settings().heapBytesMax() - watches().bytes());
-        retained = new RetainedStore(state, fanOut, held, queries, retainedLimit, usage);
+        retained = new RetainedStore(fanOut, held, queries, retainedLimit, usage);
         log = new MessageLog(
                 writers,
                 services.ownWrites(),
@@ -216,11 +221,10 @@ public final class Broker {
                 "mqtt-sessions",
                 Props.empty());
         takeovers = new TakeoverCleanup(watches, state, this::reaper, upkeep, system.executionContext());
-        ShardMove move = new ShardMove(metadata, topics, state, fanOut, settings.batchBytesMax(), disk);
         RetainedSaves saves = new RetainedSaves(topics, state, writers, settings.batchBytesMax(), disk);
         shardUpkeep = system.systemActorOf(
                 ShardUpkeep.create(new ShardUpkeep.Context(
-                        metadata, state, nodes, held, move, saves, this::reaper, upkeep, this::count)),
+                        metadata, state, nodes, held, saves, this::reaper, upkeep, this::count)),
                 "mqtt-shards",
                 diskThreads);
         space = new NodeSpace(this, context.nodeId(), spread, newOrder(store), new LogObserver());
@@ -269,29 +273,40 @@ public final class Broker {
         started.complete(null);
     }
 
-    /** Completes when the topics exist and this node has their state. Fails below the feature level, or if a topic cannot be made. */
+    /** Completes when the topics exist and this node has their state. Fails if a topic cannot be made. */
     public synchronized CompletionStage<Void> ready() {
         if (!hasPort) return topics.createState().thenCompose(created -> space.loaded());
         if (loading != null && !loading.isDone()) return loading;
-        if (loading != null
-                && !loading.isCompletedExceptionally()
-                && state.isLoaded()
-                && topics.allExist()
-                && !isMoveDue()) return loading;
+        if (loading != null && !loading.isCompletedExceptionally() && state.isLoaded() && topics.allExist())
+            return loading;
         loading = started.thenComposeAsync(open -> topics.retrying(topics::createAll), system.executionContext())
                 .thenCompose(created -> state.sync())
-                .thenRun(() -> {
+                .thenCompose(synced -> {
                     isReading = true;
-                    // The shards and their move need the heads of the routed topics.
+                    // The shards and their migration need the heads of the routed topics.
                     readRoutedTopics();
+                    return openShards();
+                })
+                .thenCompose(open -> state.sync())
+                .thenRun(() -> {
                     state.loaded();
                     sweepSoon();
                 })
-                .thenCompose(loaded -> isMoveDue()
-                        ? state.whenSpread().orTimeout(settings.stateTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                        : started)
-                .thenComposeAsync(spread -> watches.sync(), system.executionContext());
+                .thenComposeAsync(loaded -> watches.sync(), system.executionContext());
         return loading;
+    }
+
+    /** The next sweep tries again after a failure. */
+    private CompletionStage<Void> openShards() {
+        MigratedTopics migrated = new MigratedTopics(services.sharedReader(), writers, state, fanOut, disk);
+        return new ShardMigration(migrated, settings.batchBytesMax(), disk)
+                .run()
+                .whenComplete((open, failure) -> {
+                    if (failure != null && !isStopped)
+                        LOG.warn(
+                                "cannot open MQTT's shards, and will retry: {}",
+                                CallFailure.of(failure).getMessage());
+                });
     }
 
     /** Completes when the connections have stored their sessions and their wills are published, or after the drain timeout. */
@@ -413,24 +428,19 @@ public final class Broker {
         return metrics;
     }
 
-    /** Awaits the {@link ReadIndex}, unless the cluster has had no MQTT client at feature level 5. */
+    /** Awaits the {@link ReadIndex}, unless no node has served MQTT yet. */
     CompletableFuture<Void> awaitOlderValues(List<String> names) {
-        return readIndex.await(state.isSpread() ? names : List.of());
+        return readIndex.await(state.areShardsOpen() ? names : List.of());
     }
 
     /** See {@link ReadIndex#acknowledgedEnds}. Gives the node's heads if values have no order. */
     public CompletableFuture<Map<TopicIdPartition, EpochOffset>> acknowledgedEnds() {
-        if (settings.orderedPartitionsMax() == 0 || !state.isSpread())
-            return CompletableFuture.completedFuture(fanOut.heads());
+        if (settings.orderedPartitionsMax() == 0) return CompletableFuture.completedFuture(fanOut.heads());
         return readIndex
                 .acknowledgedEnds(fanOut::heads, fanOut::sync)
                 .thenApply(ends -> settings.overtakesOfflinePartitions()
                         ? Maps.filterValues(ends, end -> !end.isEndOfEpoch())
                         : ends);
-    }
-
-    private boolean isMoveDue() {
-        return !state.isSpread() && metadata.image().allows(Feature.MQTT_SHARDS);
     }
 
     private Reaper reaper(int shard) {
@@ -498,7 +508,7 @@ public final class Broker {
                 store::routes,
                 store.restoredEnds(),
                 settings.overtakesOfflinePartitions(),
-                () -> settings.orderedPartitionsMax() > 0 && store.isSpread(),
+                () -> settings.orderedPartitionsMax() > 0 && store.areShardsOpen(),
                 () -> readIndex.awaitAll().thenApply(found -> olderValues.ends()));
     }
 
@@ -554,16 +564,6 @@ public final class Broker {
         @Override
         public void holdersChanged() {
             shardUpkeep.tell(ShardUpkeep.Signal.REASSIGN);
-        }
-
-        @Override
-        public void read(List<LogRecord> records, long nextOffset) {
-            watches.read(Shards.COMMON, records, nextOffset);
-        }
-
-        @Override
-        public void deleted() {
-            watches.forget(Shards.COMMON);
         }
     }
 

@@ -80,7 +80,7 @@ public final class ClusterUsage implements Usage {
 
     private long sum(ToLongFunction<Shard> here, ToLongFunction<MqttShardTotals> elsewhere) {
         long sum = 0;
-        for (int number : state.shards()) {
+        for (int number : Shards.SPREAD) {
             Shard shard = held.apply(number);
             sum += shard != null
                     ? here.applyAsLong(shard)
@@ -90,12 +90,9 @@ public final class ClusterUsage implements Usage {
         return sum;
     }
 
-    /** Below feature level 5 there may be nodes that keep everything in their heap. */
     private long orDefault(long setting) {
         if (setting != 0) return setting;
-        return state.isSpread()
-                ? DISK_BYTES_PER_NODE
-                        * Math.max(1, Math.min(Shards.COUNT, state.nodes().size()))
-                : settings.heapBytesMax();
+        return DISK_BYTES_PER_NODE
+                * Math.max(1, Math.min(Shards.COUNT, state.nodes().size()));
     }
 }

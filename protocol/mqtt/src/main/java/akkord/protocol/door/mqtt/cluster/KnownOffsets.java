@@ -68,7 +68,7 @@ final class KnownOffsets {
             for (int other = 0; other < ends.length; other++)
                 if (other != own && ends[other] > 0)
                     all.add(new Predecessor(new TopicIdPartition(id, other), ends[other] - 1));
-            if (!all.isEmpty()) headers[own] = PublisherOrder.header(all, true);
+            if (!all.isEmpty()) headers[own] = PublisherOrder.header(all);
             return headers[own];
         }
     }

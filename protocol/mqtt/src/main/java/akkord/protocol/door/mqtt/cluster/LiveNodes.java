@@ -72,10 +72,10 @@ public final class LiveNodes implements Nodes {
 
     @Override
     public boolean looksAfter(int shard) {
-        return shard == Shards.COMMON ? isDeputy() : holds(shard) && !isHandingOver();
+        return holds(shard) && !isHandingOver();
     }
 
-    /** Whether the other nodes send this one their queries for the shard. Every node holds the common shard. */
+    /** Whether the other nodes send this one their queries for the shard. */
     boolean holds(int shard) {
         return holders.getOrDefault(shard, nodeId) == nodeId;
     }
@@ -112,7 +112,7 @@ public final class LiveNodes implements Nodes {
                 .collect(Collectors.toSet());
     }
 
-    boolean isDeputy() {
+    private boolean isDeputy() {
         for (MqttNode node : announced) if (node.getId() < nodeId && isAlive(node)) return false;
         return true;
     }

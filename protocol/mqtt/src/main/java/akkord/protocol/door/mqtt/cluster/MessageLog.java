@@ -14,7 +14,6 @@ import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.session.Outcome;
 import akkord.protocol.door.mqtt.state.Owner;
-import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.MqttSlot;
 import akkord.protocol.metadata.MetadataCache;
@@ -30,7 +29,6 @@ import akkord.protocol.services.space.SpaceRecords;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +75,7 @@ public final class MessageLog {
         String topic = state.routes().topicOf(message.topic());
         TopicImage image = metadata.image().topics().get(topic);
         if (image == null || image.partitions().size() == 1) return new TopicPartition(topic, 0);
-        boolean isByName = message.retain() && retained.followsLog();
+        boolean isByName = message.retain();
         boolean isRuleByKey = RoutingSettings.of(image.config()).by().equals(RoutingSettings.DEFAULT.by());
         if (RoutingSettings.areSet(image.config()) && (isRuleByKey || !isByName))
             return new TopicPartition(topic, sequenced.router(image).applyAsInt(MessageRecords.record(message)));
@@ -152,16 +150,9 @@ public final class MessageLog {
                 noting(message, partition, done));
     }
 
-    public void retain(Message message, OptionalLong sentAt, Lane lane, Consumer<Outcome> done) {
-        retained.admit(message, outcome -> {
-            if (!(outcome instanceof Outcome.Written) || retained.followsLog()) done.accept(outcome);
-            else
-                writers.write(
-                        new TopicPartition(MqttTopics.RETAINED, Shards.COMMON),
-                        List.of(MessageRecords.retainedRecord(message, sentAt)),
-                        lane,
-                        done);
-        });
+    /** See {@link RetainedStore#admit}. */
+    public void admitRetained(Message message, Consumer<Outcome> done) {
+        retained.admit(message, done);
     }
 
     public CompletionStage<Long> newProducerId() {
@@ -197,14 +188,12 @@ public final class MessageLog {
         }
         Lane lane = new Lane(() -> {
             Owner current = watch.owners().current();
-            return watch.shard() == state.shardOf(will.publisher())
-                    && current != null
-                    && current.generation() <= generation;
+            return current != null && current.generation() <= generation;
         });
         Consumer<Message> append = message -> append(message, partitionOf(will), List.of(), lane, done);
         if (!will.retain()) append.accept(will);
         else
-            retain(will, OptionalLong.empty(), lane, outcome -> {
+            retained.admit(will, outcome -> {
                 if (outcome instanceof Outcome.Unknown) done.accept(outcome);
                 else if (outcome instanceof Outcome.Written) append.accept(will);
                 else
@@ -219,8 +208,7 @@ public final class MessageLog {
     private void removeOldValue(Message will, Lane lane, Consumer<Outcome> done) {
         retained.admit(will.atQosZero(), admitted -> {
             if (!(admitted instanceof Outcome.Written)) done.accept(admitted);
-            else if (retained.followsLog()) append(will.removal(), partitionOf(will), List.of(), lane, done);
-            else retain(will.removal(), OptionalLong.empty(), lane, done);
+            else append(will.removal(), partitionOf(will), List.of(), lane, done);
         });
     }
 
@@ -246,8 +234,6 @@ public final class MessageLog {
     }
 
     private LogRecord ordered(LogRecord record, Message message, TopicPartition to, List<Predecessor> own) {
-        return state.isSpread()
-                ? olderValues.follow(record, message.topic(), message.publisher(), to, own)
-                : PublisherOrder.after(own, record, false);
+        return olderValues.follow(record, message.topic(), message.publisher(), to, own);
     }
 }

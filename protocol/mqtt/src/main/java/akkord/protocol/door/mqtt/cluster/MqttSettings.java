@@ -11,7 +11,7 @@ import java.time.Duration;
 /**
  * The block {@code akkord.mqtt}; reference.conf explains each setting.
  *
- * @param heapBytesMax for the sessions of this node's connections; below feature level 5 also the default of the two limits before it
+ * @param heapBytesMax for the sessions of this node's connections
  */
 public record MqttSettings(
         SessionSettings session,

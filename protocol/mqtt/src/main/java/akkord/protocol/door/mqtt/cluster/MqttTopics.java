@@ -1,19 +1,15 @@
 package akkord.protocol.door.mqtt.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akkord.protocol.config.LiveSettings;
 import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.ErrorCode;
-import akkord.protocol.domain.Refusal;
-import akkord.protocol.domain.RefusedException;
 import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.AddPartitionsRequest;
 import akkord.protocol.grpc.v1.AlterTopicConfigRequest;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.Topics;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
@@ -29,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -50,7 +45,10 @@ public final class MqttTopics {
     private static final Logger LOG = LoggerFactory.getLogger(MqttTopics.class);
     private static final String MESSAGE_BYTES_MAX = "max.message.bytes";
 
-    /** A session with all its subscriptions must fit. Version 0.3.0 gave this limit to the topic of retained messages too. */
+    /** The common partition, and one for each shard. */
+    private static final int INTERNAL_PARTITIONS = 1 + Shards.COUNT;
+
+    /** A session with all its subscriptions must fit. */
     private static final int STATE_BYTES_MAX = 16 << 20;
 
     /**
@@ -104,14 +102,12 @@ public final class MqttTopics {
         return metadata.image()
                 .topic(name)
                 .filter(topic ->
-                        InternalTopics.includes(topic) && topic.partitions().size() >= internalPartitions())
+                        InternalTopics.includes(topic) && topic.partitions().size() >= INTERNAL_PARTITIONS)
                 .isPresent();
     }
 
-    /** Repeats a creation during a change of controller, which then need not refuse the first clients. Fails below the feature level. */
+    /** Repeats a creation during a change of controller, which then need not refuse the first clients. */
     CompletionStage<Void> retrying(Supplier<CompletionStage<Void>> create) {
-        Optional<Refusal> refusal = Feature.MQTT.refusalAt(metadata.image().featureLevel());
-        if (refusal.isPresent()) return failedFuture(new RefusedException(refusal.get()));
         return Stages.retry(
                 () -> completedFuture(create).thenCompose(Supplier::get),
                 (created, failure) -> failure != null && CallFailure.of(failure).is(ErrorCode.NOT_CONTROLLER),
@@ -137,8 +133,8 @@ public final class MqttTopics {
         int recordBytes = settings.recordBytesMax();
         int retainedBytes = Math.max(STATE_BYTES_MAX, recordBytes);
         return CompletableFuture.allOf(
-                        create(STATE, internalPartitions(), withSize(COMPACTED, STATE_BYTES_MAX)),
-                        create(RETAINED, internalPartitions(), withSize(COMPACTED, retainedBytes)),
+                        create(STATE, INTERNAL_PARTITIONS, withSize(COMPACTED, STATE_BYTES_MAX)),
+                        create(RETAINED, INTERNAL_PARTITIONS, withSize(COMPACTED, retainedBytes)),
                         createDefault())
                 .thenRun(this::requireCompacted)
                 .thenCompose(created -> CompletableFuture.allOf(
@@ -148,15 +144,13 @@ public final class MqttTopics {
     }
 
     /**
-     * Lets an existing topic take the largest message, unless an operator has given it a limit. Below feature level 5, or
-     * if that fails, CONNACK offers less.
+     * Lets an existing topic take the largest message, unless an operator has given it a limit. If that fails, CONNACK offers less.
      *
      * @param unchosen the topic's setting if no operator has changed it
      */
     private CompletableFuture<Void> raiseSize(String name, @Nullable String unchosen, int bytes) {
         TopicImage topic = metadata.image().topics().get(name);
         if (topic == null
-                || !metadata.image().allows(Feature.MQTT_SHARDS)
                 || topic.config().containsKey(QueueConfig.KEY)
                 || !Objects.equals(topic.config().get(MESSAGE_BYTES_MAX), unchosen)
                 || configs.of(topic).maxMessageBytes() >= bytes) return CompletableFuture.completedFuture(null);
@@ -178,23 +172,16 @@ public final class MqttTopics {
                 });
     }
 
-    private int internalPartitions() {
-        return metadata.image().allows(Feature.MQTT_SHARDS) ? 1 + Shards.COUNT : 1;
-    }
-
-    /** Below feature level 5 nothing orders the values of one MQTT topic across partitions. */
     private int defaultPartitions() {
         int orderedMax = settings.orderedTopicsMax() == 0 ? Integer.MAX_VALUE : settings.orderedTopicsMax();
-        return Math.max(
-                Math.min(live.now().numPartitions(), orderedMax),
-                metadata.image().allows(Feature.MQTT_SHARDS) ? settings.defaultTopicPartitions() : 1);
+        return Math.max(Math.min(live.now().numPartitions(), orderedMax), settings.defaultTopicPartitions());
     }
 
     private CompletableFuture<?> addShards(String name) {
         if (isComplete(name)) return CompletableFuture.completedFuture(null);
         return CompletableFuture.completedFuture(AddPartitionsRequest.newBuilder()
                         .setName(name)
-                        .setTotal(internalPartitions())
+                        .setTotal(INTERNAL_PARTITIONS)
                         .build())
                 .thenCompose(node.service(Topics.class)::addPartitions)
                 .handle((added, failure) -> {

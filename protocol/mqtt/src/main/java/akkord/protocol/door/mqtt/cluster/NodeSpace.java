@@ -105,12 +105,13 @@ final class NodeSpace implements Space {
     @Override
     public CompletableFuture<Void> writable(LogRecord message) {
         return loaded().thenCompose(loaded -> creation.await())
-                .thenCompose(created -> state.isSpread() ? awaitOrder(SpaceRecords.nameOf(message.keyText())) : DONE);
+                .thenCompose(
+                        created -> state.areShardsOpen() ? awaitOrder(SpaceRecords.nameOf(message.keyText())) : DONE);
     }
 
     @Override
     public CompletableFuture<Void> confirmable(String topic) {
-        return state.isSpread() ? spread.await(topic) : DONE;
+        return state.areShardsOpen() ? spread.await(topic) : DONE;
     }
 
     private CompletableFuture<Void> awaitOrder(String name) {

@@ -109,8 +109,7 @@ final class OlderValues {
                     });
         }
         for (Predecessor each : own) if (!includes(all, each)) all.add(0, each);
-        return PublisherOrder.after(
-                all.subList(0, Math.min(all.size(), PublisherOrder.PREDECESSORS_MAX)), record, true);
+        return PublisherOrder.after(all.subList(0, Math.min(all.size(), PublisherOrder.PREDECESSORS_MAX)), record);
     }
 
     private void addLastRecord(List<Predecessor> all, TopicImage topic, int number) {

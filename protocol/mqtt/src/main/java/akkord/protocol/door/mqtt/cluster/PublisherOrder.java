@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The order of messages across partitions. A record's last header names its predecessors as {@code TOPIC_ID:PARTITION:OFFSET}, with commas
- * between them. From feature level 5 on, an empty topic id repeats the one before it, and the offset {@code eN} is the end of leader epoch N.
+ * between them. An empty topic id repeats the one before it, and the offset {@code eN} is the end of leader epoch N.
  */
 final class PublisherOrder implements Ordering {
 
@@ -76,17 +76,17 @@ final class PublisherOrder implements Ordering {
         this.allowsOvertaking = allowsOvertaking;
     }
 
-    static LogRecord after(List<Predecessor> predecessors, LogRecord record, boolean omitsRepeatedIds) {
-        return predecessors.isEmpty() ? record : record.withHeader(header(predecessors, omitsRepeatedIds));
+    static LogRecord after(List<Predecessor> predecessors, LogRecord record) {
+        return predecessors.isEmpty() ? record : record.withHeader(header(predecessors));
     }
 
-    static RecordHeader header(List<Predecessor> predecessors, boolean omitsRepeatedIds) {
+    static RecordHeader header(List<Predecessor> predecessors) {
         StringBuilder text = new StringBuilder();
         TopicId previous = null;
         for (Predecessor each : predecessors) {
             TopicId topic = each.partition().topic();
             if (previous != null) text.append(',');
-            if (!omitsRepeatedIds || !topic.equals(previous)) text.append(topic);
+            if (!topic.equals(previous)) text.append(topic);
             text.append(':').append(each.partition().partition()).append(':');
             if (each.lastEpoch() == EpochOffset.NO_EPOCH) text.append(each.offset());
             else text.append('e').append(each.lastEpoch());

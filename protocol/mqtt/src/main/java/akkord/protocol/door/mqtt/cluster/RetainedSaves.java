@@ -12,7 +12,6 @@ import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.door.mqtt.state.StateKey;
 import akkord.protocol.services.client.EpochOffset;
-import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
@@ -72,19 +71,10 @@ final class RetainedSaves {
     private CompletionStage<Void> save(Shard shard, boolean isPositionDue) {
         Map<TopicIdPartition, EpochOffset> position = shard.position();
         int changes = shard.withRetained(RetainedTable::unsavedCount);
-        if (changes == 0
-                && shard.adopted().isEmpty()
-                && (!isPositionDue || position.equals(Offsets.of(state.retainedPosition(shard.number())))))
+        if (changes == 0 && (!isPositionDue || position.equals(Offsets.of(state.retainedPosition(shard.number())))))
             return CompletableFuture.completedFuture(null);
         StateChange stored = StateKey.retainedPosition(shard.number()).set(Offsets.storedPosition(position));
-        return saveChanges(shard, changes)
-                .thenCompose(saved -> state.write(Shards.COMMON, List.of(stored)))
-                .thenCompose(saved -> write(
-                        Shards.COMMON,
-                        shard.adopted().stream()
-                                .map(topic -> new LogRecord(ByteString.copyFromUtf8(topic), null, List.of()))
-                                .toList()))
-                .thenRun(shard::forgetAdopted);
+        return saveChanges(shard, changes).thenCompose(saved -> state.write(Shards.COMMON, List.of(stored)));
     }
 
     private CompletionStage<Void> saveChanges(Shard shard, int count) {

@@ -41,7 +41,6 @@ public final class RetainedStore {
 
     private static final int PAGE_BYTES = 64 << 10;
 
-    private final StateStore state;
     private final FanOut fanOut;
     private final HeldShards held;
     private final ShardQueries queries;
@@ -50,35 +49,17 @@ public final class RetainedStore {
 
     private final InFlightBytes reading = new InFlightBytes(READING_BYTES_MAX, Integer.MAX_VALUE);
 
-    RetainedStore(
-            StateStore state,
-            FanOut fanOut,
-            HeldShards held,
-            ShardQueries queries,
-            RetainedLimit limit,
-            ClusterUsage totals) {
+    RetainedStore(FanOut fanOut, HeldShards held, ShardQueries queries, RetainedLimit limit, ClusterUsage totals) {
         this.totals = totals;
-        this.state = state;
         this.fanOut = fanOut;
         this.held = held;
         this.queries = queries;
         this.limit = limit;
     }
 
-    /** If not, a publisher must write its message to the topic of retained messages too. */
-    public boolean followsLog() {
-        return state.isSpread();
-    }
-
-    /** The offset up to which this node has read the common shard's retained messages. */
-    public long endOffset() {
-        Shard common = held.get(Shards.COMMON);
-        return common == null ? 0 : common.savedEnd();
-    }
-
     /** After this, queries find all retained messages that are committed now. */
     public CompletionStage<Void> sync() {
-        return followsLog() ? fanOut.sync() : queries.common().thenCompose(Shard::syncSaved);
+        return fanOut.sync();
     }
 
     /**
@@ -90,8 +71,7 @@ public final class RetainedStore {
     public CompletionStage<Void> search(
             List<String> filters, String afterKey, Executor loop, Consumer<MqttShardPage> done) {
         boolean isName = filters.size() == 1 && TopicFilters.isName(filters.get(0));
-        ReadMqttShardsRequest.Builder request = request(
-                        isName ? List.of(state.shardOf(filters.get(0))) : state.shards())
+        ReadMqttShardsRequest.Builder request = request(isName ? List.of(Shards.of(filters.get(0))) : Shards.SPREAD)
                 .setAfter(afterKey)
                 .setRetainedFilters(MqttFilters.newBuilder().addAllFilters(filters));
         return ask(request, PAGE_BYTES, loop, page -> {
@@ -119,7 +99,6 @@ public final class RetainedStore {
 
     /** Returns the filters for which this node's own shards show, without a query, that a {@link #search} would find nothing. */
     public List<String> withoutMessages(List<String> filters) {
-        if (!followsLog()) return List.of();
         Map<TopicIdPartition, EpochOffset> heads = fanOut.heads();
         Map<Shard, Boolean> isCurrent = new HashMap<>();
         List<String> without = new ArrayList<>(filters.size());
@@ -146,8 +125,7 @@ public final class RetainedStore {
         return request;
     }
 
-    /** Reserves room for a message. When the reservations add up to the limit, it asks the shards what they really hold.
-     * Below feature level 5 it answers inside the call, which keeps writes in order. */
+    /** Reserves room for a message. When the reservations add up to the limit, it asks the shards what they really hold. */
     void admit(Message message, Consumer<Outcome> done) {
         if (limit.tryReserve(message, SteadyTime.millis())) {
             done.accept(Outcome.WRITTEN);
@@ -158,12 +136,9 @@ public final class RetainedStore {
                 .setTopic(message.topic())
                 .setPublisher(message.publisher())
                 .build();
-        CompletionStage<Map<Integer, MqttShardPage>> answers = followsLog()
-                ? fanOut.sync()
-                        .thenCompose(synced -> queries.ask(
-                                request(Shards.SPREAD).setUsage(usage).build()))
-                : CompletableFuture.completedFuture(Shards.COMMON)
-                        .thenApply(common -> Map.of(common, held.require(common).usage(usage)));
+        CompletionStage<Map<Integer, MqttShardPage>> answers = fanOut.sync()
+                .thenCompose(synced ->
+                        queries.ask(request(Shards.SPREAD).setUsage(usage).build()));
         answers.whenComplete((pages, failure) -> done.accept(
                 failure == null
                         ? admit(message, mark, pages)
@@ -190,7 +165,7 @@ public final class RetainedStore {
     private CompletionStage<Void> readLarge(MqttShardEntry entry, Executor loop, Consumer<MqttShardPage> done) {
         String topic = RetainedMessages.topic(entry.getKey());
         return ask(
-                        request(List.of(state.shardOf(topic))).setRetainedTopic(topic),
+                        request(List.of(Shards.of(topic))).setRetainedTopic(topic),
                         Math.max(PAGE_BYTES, (int) entry.getOmittedBytes()),
                         loop,
                         page -> {

@@ -61,14 +61,12 @@ public final class SessionWatches {
         final LastChanges changes = new LastChanges();
         final SessionRecords records;
         long nextOffset;
-        boolean isSealed;
 
         Tail(int shard) {
             records = new SessionRecords(shard, expirySecondsMax);
         }
     }
 
-    private final StateStore state;
     private final ShardQueries queries;
     private final Observer observer;
     private final long expirySecondsMax;
@@ -78,9 +76,7 @@ public final class SessionWatches {
     private final AtomicLong bytes = new AtomicLong();
     private final CompletableFuture<TopicFollower> follower = new CompletableFuture<>();
 
-    SessionWatches(
-            StateStore state, ShardQueries queries, Observer observer, long expirySecondsMax, Executor executor) {
-        this.state = state;
+    SessionWatches(ShardQueries queries, Observer observer, long expirySecondsMax, Executor executor) {
         this.queries = queries;
         this.observer = observer;
         this.expirySecondsMax = expirySecondsMax;
@@ -89,7 +85,7 @@ public final class SessionWatches {
 
     /** Call {@link #release} once for each call, also after a failure. */
     public synchronized SessionWatch acquire(String clientId) {
-        int shard = state.shardOf(clientId);
+        int shard = Shards.of(clientId);
         Tail tail = tail(shard);
         SessionWatch watch = tail.watches.get(clientId);
         if (watch == null || watch.loaded.isCompletedExceptionally()) {
@@ -115,17 +111,16 @@ public final class SessionWatches {
 
     /** Completes when this node has read all records of sessions that are committed now. */
     public CompletionStage<Void> sync() {
-        return state.isSpread() ? follower.thenCompose(TopicFollower::sync) : state.sync();
+        return follower.thenCompose(TopicFollower::sync);
     }
 
-    /** Begins a query of all shards in use, whose holders must have read as much as this node. */
+    /** Begins a query of all shards, whose holders must have read as much as this node. */
     public synchronized ReadMqttShardsRequest.Builder allShards() {
         ReadMqttShardsRequest.Builder request = ReadMqttShardsRequest.newBuilder();
-        for (int shard : state.shards()) request.putShards(shard, tail(shard).nextOffset);
+        for (int shard : Shards.SPREAD) request.putShards(shard, tail(shard).nextOffset);
         return request;
     }
 
-    /** The {@link StateStore} reads the common shard, and passes its records to {@link #read}. */
     void start(SharedReader reader) {
         follower.complete(reader.tail(MqttTopics.STATE, Shards.SPREAD::contains, new TopicFollower.Listener() {
             @Override
@@ -174,7 +169,7 @@ public final class SessionWatches {
 
     /** Returns the client id's watch, without becoming one of its users. */
     synchronized @Nullable SessionWatch find(String clientId) {
-        return tail(state.shardOf(clientId)).watches.get(clientId);
+        return tail(Shards.of(clientId)).watches.get(clientId);
     }
 
     /** Returns a watch's equal copy of the owners if there is one, so that the shard's holder keeps no second copy. */
@@ -188,23 +183,24 @@ public final class SessionWatches {
         return bytes.get();
     }
 
-    synchronized void read(int shard, List<LogRecord> records, long nextOffset) {
+    private synchronized void read(int shard, List<LogRecord> records, long nextOffset) {
         Tail tail = tail(shard);
         tail.nextOffset = nextOffset;
         for (LogRecord record : records) {
             tail.records.reached(record.offset());
-            StateKey key =
-                    tail.isSealed ? null : StateKey.parse(record.keyText()).orElse(null);
+            StateKey key = StateKey.parse(record.keyText()).orElse(null);
             tail.changes.add(record.offset(), key == null ? null : key.name());
-            if (key == null) continue;
-            if (key.isOfSession()) apply(tail, key, record);
-            else if (key.kind() == StateKey.Kind.LAYOUT && shard == Shards.COMMON) seal(tail);
+            if (key != null && key.isOfSession()) apply(tail, key, record);
         }
     }
 
-    /** The shard's partition was deleted. */
-    synchronized void forget(int shard) {
-        seal(tail(shard));
+    /** The shard's partition was deleted or has lost records. The connections see their sessions vanish, and end. */
+    private synchronized void forget(int shard) {
+        Tail tail = tail(shard);
+        for (SessionWatch watch : tail.watches.values()) set(watch, new Owners(watch.owners.clientId(), List.of()));
+        tail.watches.clear();
+        for (Listener each : listeners.values())
+            if (!isCurrent(each.watch())) each.onOwners().accept(each.watch().owners);
         tails.remove(shard);
     }
 
@@ -220,17 +216,7 @@ public final class SessionWatches {
     }
 
     private synchronized boolean isCurrent(SessionWatch watch) {
-        Tail tail = tail(watch.shard);
-        return !tail.isSealed && watch.equals(tail.watches.get(watch.owners.clientId()));
-    }
-
-    /** The connections see their sessions vanish, and end without acting on any later record. */
-    private void seal(Tail tail) {
-        tail.isSealed = true;
-        for (SessionWatch watch : tail.watches.values()) set(watch, new Owners(watch.owners.clientId(), List.of()));
-        tail.watches.clear();
-        for (Listener each : listeners.values())
-            if (!isCurrent(each.watch())) each.onOwners().accept(each.watch().owners);
+        return watch.equals(tail(watch.shard).watches.get(watch.owners.clientId()));
     }
 
     private void lookUp(Tail tail, SessionWatch watch) {
@@ -255,7 +241,7 @@ public final class SessionWatches {
     private void requireCurrent(SessionWatch watch) {
         if (!isCurrent(watch))
             throw Status.UNAVAILABLE
-                    .withDescription("the sessions are being moved")
+                    .withDescription("the partition of the session was deleted or has lost records")
                     .asRuntimeException();
     }
 

@@ -17,7 +17,6 @@ import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
-import akkord.protocol.services.client.CallFailure;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +37,7 @@ final class ShardUpkeep extends AbstractBehavior<ShardUpkeep.Command> {
     enum Signal implements Command {
         /** The sweep interval has passed. */
         SWEEP,
-        /** The nodes, the layout or the loaded shards have changed. */
+        /** The nodes or the loaded shards have changed. */
         REASSIGN,
         /** The totals are needed before the next sweep. */
         COUNT
@@ -50,7 +49,6 @@ final class ShardUpkeep extends AbstractBehavior<ShardUpkeep.Command> {
 
     private enum Job {
         ANNOUNCE,
-        MOVE,
         SAVE,
         STORE_PARTITION_COUNTS,
         COUNT
@@ -62,7 +60,6 @@ final class ShardUpkeep extends AbstractBehavior<ShardUpkeep.Command> {
             StateStore state,
             LiveNodes nodes,
             HeldShards held,
-            ShardMove move,
             RetainedSaves saves,
             IntFunction<Reaper> reapers,
             ActorRef<SessionUpkeep.Command> sessions,
@@ -109,13 +106,12 @@ final class ShardUpkeep extends AbstractBehavior<ShardUpkeep.Command> {
         }
         onReassign();
         if (!node.state().isLoaded()) return this;
-        List<Shard> loaded = node.state().shards().stream()
+        List<Shard> loaded = Shards.SPREAD.stream()
                 .flatMap(number -> Stream.ofNullable(node.held().get(number)))
                 .toList();
-        if (node.state().isSpread()) start(Job.SAVE, () -> node.saves().save(loaded, node.nodes()::holds));
-        if (node.state().isSpread())
-            start(Job.STORE_PARTITION_COUNTS, () -> node.state()
-                    .storePartitionCounts(node.metadata().image()));
+        start(Job.SAVE, () -> node.saves().save(loaded, node.nodes()::holds));
+        start(Job.STORE_PARTITION_COUNTS, () -> node.state()
+                .storePartitionCounts(node.metadata().image()));
         start(Job.COUNT, node.count());
         for (Shard shard : loaded) {
             if (!node.nodes().holds(shard.number())) continue;
@@ -139,19 +135,13 @@ final class ShardUpkeep extends AbstractBehavior<ShardUpkeep.Command> {
         if (!state.isLoaded()) return this;
         Set<Integer> wanted = node.nodes().reassign();
         ActorRef<Command> self = getContext().getSelf();
-        boolean hasAll = node.held()
-                .hold(
-                        state.isSpread() ? wanted : Set.of(),
-                        shard -> hasLeaders(present, shard),
-                        () -> self.tell(Signal.REASSIGN));
+        boolean hasAll =
+                node.held().hold(wanted, shard -> hasLeaders(present, shard), () -> self.tell(Signal.REASSIGN));
         MqttNode own = node.nodes().self();
         if ((hasAll || !node.nodes().anyServes()) && !state.nodes().contains(own))
             start(
                     Job.ANNOUNCE,
                     () -> state.update(List.of(StateKey.node(own.getId()).set(own))));
-        Shard common = node.held().get(Shards.COMMON);
-        if (common != null && node.nodes().isDeputy() && node.move().isDue(common))
-            start(Job.MOVE, () -> node.move().run(common));
         return this;
     }
 
@@ -164,11 +154,7 @@ final class ShardUpkeep extends AbstractBehavior<ShardUpkeep.Command> {
     private Behavior<Command> onEnded(Ended ended) {
         running.remove(ended.job());
         Throwable failure = ended.failure();
-        if (failure != null && ended.job() == Job.MOVE)
-            LOG.warn(
-                    "cannot spread MQTT's sessions over their shards, and will retry: {}",
-                    CallFailure.of(failure).getMessage());
-        else if (failure != null) LOG.debug("MQTT's job {} has failed", ended.job(), failure);
+        if (failure != null) LOG.debug("MQTT's job {} has failed", ended.job(), failure);
         return isCountDue ? onCount() : this;
     }
 

@@ -19,10 +19,8 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.services.client.LeaderEpochs;
 import akkord.protocol.services.fanout.SharedReader;
 import akkord.protocol.services.fanout.TopicFollower;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,13 +45,8 @@ public final class StateStore {
 
         void routesChanged();
 
-        /** A node has announced itself, or the layout has changed. */
+        /** A node has announced itself. */
         void holdersChanged();
-
-        /** Gets all records, for the sessions among them. */
-        void read(List<LogRecord> records, long nextOffset);
-
-        void deleted();
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(StateStore.class);
@@ -72,10 +65,9 @@ public final class StateStore {
     private final Map<TopicId, MqttSharePosition> restoredEnds = new ConcurrentHashMap<>();
     private volatile Routes routes;
     private volatile AccessRules rules = AccessRules.NONE;
-    /** The marks of the layout, and the positions of the shards' retained messages. */
+    /** The mark that opens the shards, and the positions of the shards' retained messages. */
     private final Map<StateKey, MqttSharePosition> marks = new ConcurrentHashMap<>();
 
-    private volatile CompletableFuture<Void> spread = new CompletableFuture<>();
     private volatile long endOffset;
     private volatile boolean isLoaded;
     private volatile @Nullable TopicFollower follower;
@@ -87,19 +79,9 @@ public final class StateStore {
         routes = new Routes(defaultTopic, List.of());
     }
 
-    /** Whether sessions and retained messages have left the common shard. */
-    public boolean isSpread() {
-        return spread.isDone();
-    }
-
-    /** The shards in use. */
-    public List<Integer> shards() {
-        return isSpread() ? Shards.SPREAD : List.of(Shards.COMMON);
-    }
-
-    /** @param name a client id or an MQTT topic */
-    public int shardOf(String name) {
-        return isSpread() ? Shards.of(name) : Shards.COMMON;
+    /** Whether a node has begun to serve MQTT in this cluster. Until then nothing needs the order of an MQTT topic's values. */
+    boolean areShardsOpen() {
+        return marks.containsKey(StateKey.SPREAD);
     }
 
     public Routes routes() {
@@ -112,10 +94,13 @@ public final class StateStore {
 
     /** @param done runs on any thread */
     public void write(int shard, List<StateChange> changes, Consumer<Outcome> done) {
+        writers.write(new TopicPartition(MqttTopics.STATE, shard), records(changes), new Lane(), done);
+    }
+
+    private static List<LogRecord> records(List<StateChange> changes) {
         List<LogRecord> records = new ArrayList<>(changes.size());
-        for (StateChange change : changes)
-            records.add(new LogRecord(ByteString.copyFromUtf8(change.key().text()), change.value(), List.of()));
-        writers.write(new TopicPartition(MqttTopics.STATE, shard), records, new Lane(), done);
+        for (StateChange change : changes) records.add(change.record());
+        return records;
     }
 
     /** Writes to the common partition, and completes when this node has applied the changes. Fails with UNAVAILABLE. */
@@ -126,17 +111,7 @@ public final class StateStore {
     /** Completes when the changes are committed. Fails with UNAVAILABLE. */
     public CompletionStage<Void> write(int shard, List<StateChange> changes) {
         if (changes.isEmpty()) return CompletableFuture.completedFuture(null);
-        CompletableFuture<Outcome> written = new CompletableFuture<>();
-        write(shard, changes, written::complete);
-        return written.thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Written) return;
-            String why = outcome instanceof Outcome.Refused refused
-                    ? refused.reason().text()
-                    : ((Outcome.Unknown) outcome).why();
-            throw Status.UNAVAILABLE
-                    .withDescription("cannot write to " + MqttTopics.STATE + ": " + why)
-                    .asRuntimeException();
-        });
+        return writers.commit(new TopicPartition(MqttTopics.STATE, shard), records(changes));
     }
 
     /** Completes when this node has applied all records that are committed now. */
@@ -158,7 +133,7 @@ public final class StateStore {
     }
 
     boolean isLoaded() {
-        return isLoaded;
+        return isLoaded && areShardsOpen();
     }
 
     void close() {
@@ -169,11 +144,6 @@ public final class StateStore {
     /** A live view of the nodes that have announced that they serve MQTT. */
     Collection<MqttNode> nodes() {
         return nodes.values();
-    }
-
-    /** Its dependents run under the follower's lock, unless they are asynchronous. */
-    CompletableFuture<Void> whenSpread() {
-        return spread.copy();
     }
 
     /** The position in the routed topics up to which the shard's retained messages are saved. */
@@ -251,8 +221,6 @@ public final class StateStore {
             }
             publish();
             endOffset = nextOffset;
-            observer.read(records, nextOffset);
-            if (marks.containsKey(StateKey.SPREAD)) spread.complete(null);
             if (hasNewHolders) observer.holdersChanged();
             hasNewHolders = false;
         }
@@ -261,12 +229,10 @@ public final class StateStore {
         public void deleted(TopicId topic) {
             endOffset = 0;
             isLoaded = false;
-            spread = new CompletableFuture<>();
             List.of(storedRoutes, storedRules, nodes, sharePositions, forwarded, marks, partitionCounts, restoredEnds)
                     .forEach(Map::clear);
             hasNewRoutes = true;
             hasNewRules = true;
-            observer.deleted();
             publish();
         }
 
@@ -284,7 +250,7 @@ public final class StateStore {
                 case RESTORED -> put(restoredEnds, TopicId.parse(key.name()), change, MqttSharePosition.parser());
                 case RETAINED, LAYOUT -> put(marks, key, change, MqttSharePosition.parser());
             }
-            hasNewHolders |= key.kind() == StateKey.Kind.NODE || key.kind() == StateKey.Kind.LAYOUT;
+            hasNewHolders |= key.kind() == StateKey.Kind.NODE;
             hasNewRoutes |= key.kind() == StateKey.Kind.ROUTE;
             hasNewRules |= key.kind() == StateKey.Kind.RULE;
         }

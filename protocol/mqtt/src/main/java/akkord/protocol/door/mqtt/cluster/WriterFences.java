@@ -6,7 +6,6 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.v1.FenceRequest;
 import akkord.protocol.grpc.v1.FencingToken;
 import akkord.protocol.grpc.v1.MqttNode;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
@@ -62,10 +61,6 @@ final class WriterFences {
 
     WriterFences(Context node) {
         this.node = node;
-    }
-
-    boolean isAllowed() {
-        return node.metadata().image().allows(Feature.FENCING_TOKENS);
     }
 
     /** Returns this node's token. Check the senders after the stage has completed. */

@@ -17,6 +17,7 @@ import akkord.protocol.services.client.Appender;
 import akkord.protocol.services.client.Appender.Write;
 import akkord.protocol.services.client.CallFailure;
 import com.google.common.collect.Lists;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +91,21 @@ final class Writers implements Appender.Gate<Writers.Sender> {
         write(partition, records, new Sender(lane, null, UnaryOperator.identity()), done);
     }
 
+    /** Completes when the records are committed. Fails with UNAVAILABLE. */
+    CompletionStage<Void> commit(TopicPartition partition, List<LogRecord> records) {
+        CompletableFuture<Outcome> written = new CompletableFuture<>();
+        write(partition, records, new Lane(), written::complete);
+        return written.thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Written) return;
+            String why = outcome instanceof Outcome.Refused refused
+                    ? refused.reason().text()
+                    : ((Outcome.Unknown) outcome).why();
+            throw Status.UNAVAILABLE
+                    .withDescription("cannot write to " + partition.topic() + ": " + why)
+                    .asRuntimeException();
+        });
+    }
+
     void write(TopicPartition partition, List<LogRecord> records, Sender sender, Consumer<Outcome> done) {
         Lane lane = sender.lane;
         String topic = partition.topic();
@@ -144,8 +160,7 @@ final class Writers implements Appender.Gate<Writers.Sender> {
      */
     private CompletionStage<Optional<FencingToken>> awaitSessions(TopicPartition partition) {
         if (partition.topic().equals(MqttTopics.STATE)) return completedFuture(Optional.empty());
-        if (partition.topic().equals(MqttTopics.RETAINED) || !fences.isAllowed())
-            return lease.await().thenApply(held -> Optional.empty());
+        if (partition.topic().equals(MqttTopics.RETAINED)) return lease.await().thenApply(held -> Optional.empty());
         return lease.awaitBriefly()
                 .thenCompose(recent -> fences.token(partition))
                 .thenApply(Optional::of);

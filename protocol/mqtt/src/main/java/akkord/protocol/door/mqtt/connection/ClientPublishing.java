@@ -13,7 +13,6 @@ import akkord.protocol.grpc.v1.MqttSlot;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +59,8 @@ final class ClientPublishing implements Publishing {
     }
 
     @Override
-    public void retain(Message message, OptionalLong sentAt, Consumer<Outcome> done) {
-        broker.log().retain(message, sentAt, lane(), onLoop(done));
+    public void admitRetained(Message message, Consumer<Outcome> done) {
+        broker.log().admitRetained(message, onLoop(done));
     }
 
     @Override
@@ -75,19 +74,6 @@ final class ClientPublishing implements Publishing {
 
     @Override
     public void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done) {
-        if (message.retain() && !broker.retained().followsLog())
-            broker.retained()
-                    .sync()
-                    .whenCompleteAsync(
-                            (synced, failure) -> {
-                                if (failure == null) reserveNumbers(message, packetId, done);
-                                else done.accept(null);
-                            },
-                            loop);
-        else reserveNumbers(message, packetId, done);
-    }
-
-    private void reserveNumbers(Message message, int packetId, Consumer<@Nullable MqttSlot> done) {
         if (producerId != NO_PRODUCER) {
             MqttSlot slot = slot(message, packetId);
             loop.execute(() -> done.accept(slot));
@@ -159,7 +145,6 @@ final class ClientPublishing implements Publishing {
                 .setPartition(partition.partition())
                 .setProducerId(producerId)
                 .setSequence(nextSequences.getOrDefault(partition, 0))
-                .setRetainedEnd(message.retain() ? broker.retained().endOffset() : 0)
                 .build();
     }
 

@@ -190,11 +190,6 @@ final class ClientSubscribing implements Subscribing {
     }
 
     @Override
-    public long retainedEnd() {
-        return broker.retained().endOffset();
-    }
-
-    @Override
     public Map<TopicIdPartition, EpochOffset> heads() {
         return broker.fanOut().heads();
     }

@@ -14,7 +14,6 @@ import akkord.protocol.door.mqtt.packet.ReasonCode;
 import akkord.protocol.door.mqtt.packet.TopicFilters;
 import akkord.protocol.door.mqtt.session.Subscribing.SharedDelivery;
 import akkord.protocol.door.mqtt.state.Origin;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.services.client.CallFailure;
@@ -120,12 +119,9 @@ final class LogSubscriptions {
     }
 
     private CompletionStage<Subscriber> open(LogFilter filter) {
-        Feature.ONE_SPACE
-                .refusalAt(broker.metadata().image().featureLevel())
-                .or(() -> TopicName.refusal(filter.topic))
-                .ifPresent(why -> {
-                    throw new RefusedException(why);
-                });
+        TopicName.refusal(filter.topic).ifPresent(why -> {
+            throw new RefusedException(why);
+        });
         // These topics would show the messages that a rule denies.
         if (InternalTopics.mayInclude(filter.topic) || filter.topic.startsWith(TopicName.MQTT_SHARE_PREFIX))
             throw new RefusedException(

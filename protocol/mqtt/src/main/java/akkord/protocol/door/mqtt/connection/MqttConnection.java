@@ -30,7 +30,6 @@ import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.StoredUserGroups;
 import akkord.protocol.memory.MemoryAccount;
-import akkord.protocol.metadata.Feature;
 import akkord.protocol.net.DoorConnection;
 import akkord.protocol.roster.ClientLabel;
 import akkord.protocol.security.QuotaKind;
@@ -229,11 +228,6 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter
     @Override
     public boolean isAlive(MqttNode node) {
         return broker.nodes().isServing(node);
-    }
-
-    @Override
-    public boolean allowsChanges() {
-        return broker.metadata().image().allows(Feature.MQTT_SESSION_CHANGES);
     }
 
     @Override

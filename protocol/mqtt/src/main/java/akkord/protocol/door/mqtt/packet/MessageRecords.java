@@ -14,7 +14,6 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +25,6 @@ public final class MessageRecords {
 
     /** In the topic of retained messages, the header that names the message's record in its routed topic. */
     public static final String ORIGIN = "mqtt-origin";
-
-    /** The {@link #sentAt} of a retained message that was written without a slot. It is below every offset. */
-    public static final long UNDATED = -1;
-
-    /**
-     * In the topic of retained messages, the offset at which a QoS 2 message was first sent. If its publisher resends it, the message is
-     * retained again but not appended again, so the record's own offset would make it look newer than it is.
-     */
-    private static final String SENT_AT = "mqtt-sent-at";
 
     private static final String OWN_PREFIX = "mqtt-";
     private static final String QOS = "mqtt-qos";
@@ -82,24 +72,6 @@ public final class MessageRecords {
             headers.add(header(isReserved ? ESCAPE + each.name() : each.name(), copyFromUtf8(each.value())));
         }
         return new LogRecord(copyFromUtf8(message.topic()), message.payload(), headers);
-    }
-
-    /** The record for the topic of retained messages. It has no value if it removes the topic's message. */
-    public static LogRecord retainedRecord(Message message, OptionalLong sentAt) {
-        if (message.payload().isEmpty()) return new LogRecord(copyFromUtf8(message.topic()), null, List.of());
-        if (sentAt.isEmpty()) return record(message);
-        return withHeader(record(message), SENT_AT, Long.toString(sentAt.getAsLong()));
-    }
-
-    /** The offset that dates a record of the topic of retained messages. After a restore, the header may be above the record's own. */
-    public static long sentAt(LogRecord retained) {
-        for (RecordHeader header : retained.headers()) {
-            Long sentAt = header.nameText().equals(SENT_AT)
-                    ? Longs.tryParse(header.valueOrEmpty().toStringUtf8())
-                    : null;
-            if (sentAt != null) return Math.min(sentAt, retained.offset());
-        }
-        return UNDATED;
     }
 
     /** A record's MQTT topic: its key or, if that is no valid topic name, the name of the topic that stores it. */
@@ -168,7 +140,7 @@ public final class MessageRecords {
                             Math.min(MessageHeaders.NUMBER_MAX, Objects.requireNonNullElse(Longs.tryParse(value), 0L)));
                 case MessageHeaders.CONTENT_TYPE -> contentType = value;
                 case MessageHeaders.REPLY_TO -> responseTopic = TopicFilters.isName(value) ? value : null;
-                case MessageHeaders.CORRELATION_ID, SENT_AT, ORIGIN -> {}
+                case MessageHeaders.CORRELATION_ID, ORIGIN -> {}
                 default -> {
                     String own = text(copyFromUtf8(name.startsWith(ESCAPE) ? name.substring(ESCAPE.length()) : name));
                     if (own != null) user.add(new UserProperty(own, value));

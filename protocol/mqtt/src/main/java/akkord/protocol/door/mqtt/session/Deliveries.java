@@ -135,15 +135,14 @@ final class Deliveries {
             isReading = true;
             parts.subscribing().syncRetained(() -> parts.subscribing().readRetained(retained.topic(), present -> {
                 isReading = false;
-                if (unsent.contains(packetId))
-                    resend(packetId, delivery, retainedToResend(retained, present, delivery.qos()));
+                if (unsent.contains(packetId)) resend(packetId, delivery, retainedToResend(retained, present));
                 parts.advance().run();
             }));
         } else release(packetId);
     }
 
-    private @Nullable Message retainedToResend(Delivery.Retained source, @Nullable RetainedMessage present, int qos) {
-        if (present == null || source.isReplacedBy(present, qos)) return null;
+    private @Nullable Message retainedToResend(Delivery.Retained source, @Nullable RetainedMessage present) {
+        if (present == null || source.isReplacedBy(present)) return null;
         return parts.subscribing().mayReceive(present.message(), null) ? present.message() : null;
     }
 

@@ -24,21 +24,20 @@ record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source s
 
     record Logged(TopicIdPartition partition, EpochOffset offset) implements Source {}
 
-    /** @param end the offset of the message's {@link RetainedMessage#origin}; without one, the {@link Subscription#retainedEnd} */
+    /** @param end the offset of the message's {@link RetainedMessage#origin}, {@link #NO_ORIGIN} or {@link #UNKNOWN_END} */
     record Retained(String topic, long end) implements Source {
 
-        /** Whether the topic's present message must not be sent in the place of this one, because the log has it. */
-        boolean isReplacedBy(RetainedMessage present, int qos) {
-            if (present.origin() == null) return comesFromLog(present, qos);
-            return end != Subscription.UNKNOWN_END && end != present.origin().offset();
-        }
+        /** After a restore, which gives the records other offsets. */
+        static final long UNKNOWN_END = Long.MAX_VALUE;
 
-        /**
-         * For a message without an origin: whether it is delivered exactly once and was published after the SUBACK. The log has that one delivery. Other
-         * messages are sent as retained too, because their publisher may never repeat an append that has failed.
-         */
-        boolean comesFromLog(RetainedMessage retained, int subscribedQos) {
-            return subscribedQos == 2 && retained.sentAt() >= end;
+        /** The message was migrated from feature level 4. */
+        static final long NO_ORIGIN = Long.MAX_VALUE - 1;
+
+        /** Whether the topic's present message must not be sent in the place of this one, because the log has it. */
+        boolean isReplacedBy(RetainedMessage present) {
+            return present.origin() != null
+                    && end != UNKNOWN_END
+                    && end != present.origin().offset();
         }
     }
 
@@ -59,7 +58,7 @@ record Delivery(int qos, boolean retain, List<Integer> subscriptionIds, Source s
                     case RETAINED_TOPIC ->
                         new Retained(
                                 stored.getRetainedTopic(),
-                                stored.hasRetainedEnd() ? stored.getRetainedEnd() : Subscription.UNKNOWN_END);
+                                stored.hasRetainedEnd() ? stored.getRetainedEnd() : Retained.UNKNOWN_END);
                     case SOURCE_NOT_SET -> new Released();
                 };
         return new Delivery(stored.getQos(), stored.getRetain(), stored.getSubscriptionIdentifiersList(), source);

@@ -11,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -222,10 +221,8 @@ final class Publications {
 
     private void retain(Publication publication) {
         publication.stage = publication.message.retain() ? Stage.RETAINING : Stage.READY;
-        OptionalLong sentAt =
-                publication.slot == null ? OptionalLong.empty() : OptionalLong.of(publication.slot.getRetainedEnd());
         if (publication.message.retain())
-            parts.publishing().retain(publication.message, sentAt, outcome -> {
+            parts.publishing().admitRetained(publication.message, outcome -> {
                 if (outcome instanceof Outcome.Written) publication.stage = Stage.READY;
                 else if (outcome instanceof Outcome.Refused refused && publication.message.qos() == 0) {
                     parts.link().log(refused.reason());

@@ -5,7 +5,6 @@ import akkord.protocol.door.mqtt.packet.Reason;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.grpc.v1.MqttSlot;
 import java.util.Collection;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,21 +24,13 @@ public interface Publishing {
     @Nullable
     Reason refusal(Message message);
 
-    /**
-     * Precedes the append of a message with the retain flag, and refuses it if the retained messages are full. Below feature level 5 it
-     * also stores the message as its topic's retained message, after those of earlier calls.
-     *
-     * @param sentAt the retained end of the message's slot, if it has one
-     */
-    void retain(Message message, OptionalLong sentAt, Consumer<Outcome> done);
+    /** Precedes the append of a message with the retain flag, and refuses it if the retained messages are full. */
+    void admitRetained(Message message, Consumer<Outcome> done);
 
     /** Appends the message to its topic, after those of earlier calls. */
     void append(Message message, Consumer<Outcome> done);
 
-    /**
-     * Gives the numbers for {@link #appendOnce}, or null if there are none now. A slot is used before the next is reserved. That of a
-     * retained message has an end of the retained messages that includes all that are committed now.
-     */
+    /** Gives the numbers for {@link #appendOnce}, or null if there are none now. A slot is used before the next is reserved. */
     void reserve(Message message, int packetId, Consumer<@Nullable MqttSlot> done);
 
     /** Appends the message unless this or another node has appended one with the same slot. */

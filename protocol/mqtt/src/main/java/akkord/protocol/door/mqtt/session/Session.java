@@ -297,7 +297,7 @@ public final class Session {
         Takeover takeover = Takeover.from(previous, own.connect.cleanStart(), link.nowMillis());
         Message will = takeover.will();
         if (previous == null || will == null) establish(takeover.session());
-        else if (previous.isOnline() && state.allowsChanges()) {
+        else if (previous.isOnline()) {
             if (own.endedToken != previous.token())
                 write(List.of(StateKey.presence(parts.clientId(), previous.token())
                         .set(previous.offline(link.nowMillis()).build())));
@@ -321,7 +321,7 @@ public final class Session {
 
     /** Ends the connection if the nodes cannot be fenced. Runs {@code then} in either case. */
     private void fence(Collection<MqttNode> writers, Runnable then) {
-        if (writers.isEmpty() || !state.allowsChanges()) then.run();
+        if (writers.isEmpty()) then.run();
         else
             parts.publishing().fence(writers, outcome -> {
                 endIfUnknown(outcome);
@@ -359,12 +359,10 @@ public final class Session {
                             MessageRecords.record(will.message().withPublisher(parts.clientId()))))
                     .setDelaySeconds((int) will.delaySeconds())
                     .setExpirySeconds((int) will.expirySeconds()));
-        if (state.allowsChanges()) {
-            // The earlier writers are stored too, because this node may fail before it has fenced them.
-            own.earlierWriters.addAll(Takeover.writers(own.owners, token, state::isAlive));
-            own.earlierWriters.forEach(writer -> Owner.addWriter(online, writer));
-            Owner.addWriter(online, own.identity.node());
-        }
+        // The earlier writers are stored too, because this node may fail before it has fenced them.
+        own.earlierWriters.addAll(Takeover.writers(own.owners, token, state::isAlive));
+        own.earlierWriters.forEach(writer -> Owner.addWriter(online, writer));
+        Owner.addWriter(online, own.identity.node());
         presence = online.build();
         write(List.of(checkpoint(), StateKey.presence(parts.clientId(), token).set(presence)));
     }
@@ -492,7 +490,7 @@ public final class Session {
         MqttSession.Builder stored = MqttSession.newBuilder().setSequence(sequence);
         // The last checkpoint does not wait for the one before, whose write may fail.
         if (!outbox.isStored(sequence - 1)) subscriptions.storeAllNext();
-        subscriptions.store(stored, state.allowsChanges());
+        subscriptions.store(stored);
         deliveries.store(stored);
         if (requests != null) requests.store(stored);
         StateKey key = stored.getBaseSequence() == 0

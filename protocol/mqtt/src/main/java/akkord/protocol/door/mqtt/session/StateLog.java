@@ -12,9 +12,6 @@ public interface StateLog {
 
     boolean isAlive(MqttNode node);
 
-    /** Whether all nodes can read checkpoints that hold only changes, or shared starts, and can be fenced. */
-    boolean allowsChanges();
-
     /** The session will write nothing more, and needs no more calls. */
     void release();
 }

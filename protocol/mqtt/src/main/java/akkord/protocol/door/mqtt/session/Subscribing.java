@@ -70,9 +70,6 @@ public interface Subscribing {
     /** Whether an unread record was below the start of its log at the last {@link #syncRetained}. */
     boolean isDeleted(Origin origin);
 
-    /** The offset up to which this node has read the retained messages. */
-    long retainedEnd();
-
     /** The offsets up to which this node has read. */
     Map<TopicIdPartition, EpochOffset> heads();
 

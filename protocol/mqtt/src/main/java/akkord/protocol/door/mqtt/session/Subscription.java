@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** One topic filter of a session, with its options. */
 final class Subscription {
 
-    /** A {@link #retainedEnd} that is not known yet, and excludes no message. */
-    static final long UNKNOWN_END = Long.MAX_VALUE;
-
     final String filter;
     final int qos;
     final boolean noLocal;
@@ -34,9 +31,6 @@ final class Subscription {
     /** The topic of the last retained message that was sent, or empty before the first. Null if none are due. */
     @Nullable
     String retainedAfter;
-
-    /** The end of the topic of retained messages at the SUBACK. Used only while retained messages are due. */
-    long retainedEnd;
 
     /** A repeated SUBSCRIBE has asked for the retained messages below these offsets, which were still waiting in the log. */
     Map<TopicIdPartition, EpochOffset> repeatedAt = Map.of();
@@ -56,7 +50,6 @@ final class Subscription {
         start = stored.getStartCount() == 0 ? Map.of() : Map.copyOf(Offsets.of(stored.getStartList()));
         heldBack = stored.getHeldBackCount() == 0 ? Map.of() : Offsets.of(stored.getHeldBackList());
         retainedAfter = stored.hasRetainedAfter() ? stored.getRetainedAfter() : null;
-        retainedEnd = stored.hasRetainedEnd() ? stored.getRetainedEnd() : UNKNOWN_END;
     }
 
     boolean hasOptionsOf(Subscription other) {
@@ -114,7 +107,6 @@ final class Subscription {
         if (!heldBack.isEmpty()) stored.addAllHeldBack(Offsets.stored(heldBack));
         if (retainedAfter != null && !released.isEmpty()) stored.addAllHeldBack(Offsets.stored(released));
         else if (retainedAfter != null) stored.setRetainedAfter(retainedAfter);
-        if (retainedAfter != null && retainedEnd != UNKNOWN_END) stored.setRetainedEnd(retainedEnd);
         return stored;
     }
 }

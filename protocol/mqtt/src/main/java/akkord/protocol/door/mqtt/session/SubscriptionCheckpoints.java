@@ -30,11 +30,10 @@ final class SubscriptionCheckpoints {
             Subscription subscription,
             Map<TopicIdPartition, EpochOffset> start,
             Map<TopicIdPartition, EpochOffset> heldBack,
-            @Nullable String retainedAfter,
-            long retainedEnd) {
+            @Nullable String retainedAfter) {
 
         static Written of(Subscription own) {
-            return new Written(own, own.start, own.heldBack, own.retainedAfter, own.retainedEnd);
+            return new Written(own, own.start, own.heldBack, own.retainedAfter);
         }
     }
 
@@ -45,11 +44,11 @@ final class SubscriptionCheckpoints {
     private long bytesUntilWhole;
 
     /** @param stored has its sequence */
-    void store(Map<String, Subscription> byFilter, MqttSession.Builder stored, boolean allowsChanges) {
+    void store(Map<String, Subscription> byFilter, MqttSession.Builder stored) {
         if (hasWhole() && bytesUntilWhole > 0 && storeChanges(byFilter, stored)) return;
-        bytesUntilWhole = add(byFilter.values(), stored, allowsChanges);
+        bytesUntilWhole = add(byFilter.values(), stored);
         wholeSequence = stored.getSequence();
-        whole = allowsChanges && bytesUntilWhole > WHOLE_BYTES_MAX
+        whole = bytesUntilWhole > WHOLE_BYTES_MAX
                 ? byFilter.values().stream().collect(Collectors.toMap(each -> each.filter, Written::of))
                 : Map.of();
     }
@@ -65,7 +64,7 @@ final class SubscriptionCheckpoints {
         if (changed.stream().anyMatch(Subscription::isShared)
                 || removed.stream().anyMatch(TopicFilters::isShared)) return false;
         stored.setBaseSequence(wholeSequence).addAllRemovedFilters(removed);
-        bytesUntilWhole -= add(changed, stored, true)
+        bytesUntilWhole -= add(changed, stored)
                 + removed.stream().mapToLong(String::length).sum();
         return true;
     }
@@ -94,12 +93,12 @@ final class SubscriptionCheckpoints {
     }
 
     /** Returns the added bytes. The node that fills the queue of a shared subscription reads its start from the subscription itself. */
-    private static long add(Collection<Subscription> subscriptions, MqttSession.Builder stored, boolean sharesStarts) {
+    private static long add(Collection<Subscription> subscriptions, MqttSession.Builder stored) {
         IdentityHashMap<Map<TopicIdPartition, EpochOffset>, Integer> numbers = new IdentityHashMap<>(1);
         long bytes = 0;
         for (Subscription each : subscriptions) {
             MqttStoredSubscription.Builder next = each.stored();
-            if (!sharesStarts || each.isShared() || each.start.isEmpty()) next.addAllStart(Offsets.stored(each.start));
+            if (each.isShared() || each.start.isEmpty()) next.addAllStart(Offsets.stored(each.start));
             else {
                 if (!numbers.containsKey(each.start)) {
                     MqttStart start = MqttStart.newBuilder()

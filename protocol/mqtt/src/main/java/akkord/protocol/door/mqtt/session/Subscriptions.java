@@ -137,7 +137,7 @@ final class Subscriptions {
         syncRetained(() -> {});
     }
 
-    void store(MqttSession.Builder stored, boolean allowsChanges) {
+    void store(MqttSession.Builder stored) {
         Map<TopicIdPartition, EpochOffset> position = byFilter.isEmpty() ? Map.of() : position();
         storedPositionHash = position.hashCode();
         hasStoredRetainedDue = hasRetainedDue();
@@ -151,8 +151,7 @@ final class Subscriptions {
         if (checkpoints == null) checkpoints = new SubscriptionCheckpoints();
         checkpoints.store(
                 starting.isEmpty() ? byFilter : Maps.filterKeys(byFilter, filter -> !starting.contains(filter)),
-                stored,
-                allowsChanges);
+                stored);
         if (!checkpoints.hasWhole()) checkpoints = null;
         if (parts.outbox().isPersistent()) stored.addAllPosition(Offsets.stored(position));
     }
@@ -434,10 +433,9 @@ final class Subscriptions {
             Message message = next.message();
             Origin origin = next.origin();
             if (!subscription.isDueNow(origin)) continue;
-            Delivery.Retained retained =
-                    new Delivery.Retained(message.topic(), origin == null ? subscription.retainedEnd : origin.offset());
-            boolean comesFromLog =
-                    origin == null ? retained.comesFromLog(next, subscription.qos) : isUnread(origin, subscription);
+            Delivery.Retained retained = new Delivery.Retained(
+                    message.topic(), origin == null ? Delivery.Retained.NO_ORIGIN : origin.offset());
+            boolean comesFromLog = origin != null && isUnread(origin, subscription);
             if (comesFromLog || (subscription.noLocal && isOwn(message))) continue;
             int qos = Math.min(subscription.qos, message.qos());
             if (isWanted(message, null))
@@ -574,7 +572,6 @@ final class Subscriptions {
         if (wantsRetained && !hasOwnSource) subscription.retainedAfter = "";
         else if (replaced != null) {
             subscription.retainedAfter = replaced.retainedAfter;
-            subscription.retainedEnd = replaced.retainedEnd;
             subscription.heldBack = replaced.heldBack;
             subscription.released = replaced.released;
         }
@@ -600,13 +597,9 @@ final class Subscriptions {
             done.run();
             return;
         }
-        List<Subscription> added = retainedDue.values().stream()
-                .filter(each -> each.retainedAfter != null && each.retainedEnd == Subscription.UNKNOWN_END)
-                .toList();
         retainedSyncs++;
         source.syncRetained(() -> {
             retainedSyncs--;
-            for (Subscription each : added) each.retainedEnd = Math.min(each.retainedEnd, source.retainedEnd());
             done.run();
             parts.advance().run();
         });

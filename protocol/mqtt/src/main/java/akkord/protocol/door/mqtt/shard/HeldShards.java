@@ -3,7 +3,6 @@ package akkord.protocol.door.mqtt.shard;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.RetainedMessages;
-import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
 import akkord.protocol.grpc.v1.ReadMqttShardsResponse;
@@ -55,31 +54,28 @@ public final class HeldShards {
     }
 
     /**
-     * Drops the other shards, and begins to load some of these, after the common shard. Call it again after {@code onLoaded}.
+     * Drops the other shards, and begins to load some of these. Call it again after {@code onLoaded}.
      *
      * @param isReadable false for a shard whose partitions have no leader; it would keep the others waiting
      * @return whether all readable ones are loaded
      */
     public boolean hold(Set<Integer> wanted, IntPredicate isReadable, Runnable onLoaded) {
         for (Shard shard : byNumber.values()) {
-            if (shard.number() == Shards.COMMON || wanted.contains(shard.number())) continue;
+            if (wanted.contains(shard.number())) continue;
             byNumber.remove(shard.number());
             shard.close();
             shard.dropTables();
         }
-        Shard common = get(Shards.COMMON);
-        List<Integer> missing = common == null
-                ? List.of(Shards.COMMON)
-                : wanted.stream()
-                        .filter(number -> get(number) == null && isReadable.test(number))
-                        .sorted()
-                        .toList();
+        List<Integer> missing = wanted.stream()
+                .filter(number -> get(number) == null && isReadable.test(number))
+                .sorted()
+                .toList();
         for (int number : missing) {
             if (byNumber.containsKey(number)
                     || missing.stream().filter(byNumber::containsKey).count() >= LOADING_MAX) continue;
             Shard shard = new Shard(number, context, cache());
             byNumber.put(number, shard);
-            shard.load(common).thenRun(onLoaded);
+            shard.load().thenRun(onLoaded);
         }
         return missing.isEmpty();
     }

@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One shard that this node holds. It follows its partitions of the two internal topics and, unless it is the common shard, its retained
+ * One shard that this node holds. It follows its partitions of the two internal topics, and its retained
  * records in the routed topics. Any thread; its methods may wait for the disk.
  */
 public final class Shard {
@@ -65,9 +65,7 @@ public final class Shard {
     private volatile boolean isApplyingLogged;
 
     private volatile boolean isApplyingState;
-    private volatile List<String> adopted = List.of();
     private volatile long stateEnd;
-    private volatile long savedEnd;
     private volatile boolean isLoaded;
     private volatile boolean hasFailed;
     private volatile boolean isClosed;
@@ -114,15 +112,6 @@ public final class Shard {
         return locked(() -> subscriber == null ? Map.of() : subscriber.position());
     }
 
-    /** The topics whose messages were taken from the common shard, and are still stored there. */
-    public List<String> adopted() {
-        return adopted;
-    }
-
-    public void forgetAdopted() {
-        adopted = List.of();
-    }
-
     public long sessionBytes() {
         return sessions.bytes();
     }
@@ -135,17 +124,8 @@ public final class Shard {
         return messages.bytes();
     }
 
-    /** The offset up to which the shard has read its partition of the topic of retained messages. */
-    public long savedEnd() {
-        return savedEnd;
-    }
-
-    public CompletionStage<Void> syncSessions() {
+    private CompletionStage<Void> syncSessions() {
         return stateFollower.thenCompose(TopicFollower::sync);
-    }
-
-    public CompletionStage<Void> syncSaved() {
-        return savedFollower.thenCompose(TopicFollower::sync);
     }
 
     public MqttShardPage usage(MqttRetainedUsage of) {
@@ -212,20 +192,13 @@ public final class Shard {
         return hasFailed;
     }
 
-    /**
-     * Reads the shard. The saved messages are read after their position, so they include all changes below it, and after the common
-     * shard's messages, which they replace.
-     *
-     * @param common null for the common shard itself
-     */
-    CompletionStage<Void> load(@Nullable Shard common) {
+    /** Reads the shard. The saved messages are read after their position, so they include all changes below it. */
+    CompletionStage<Void> load() {
         List<MqttOffset> position = context.savedPosition().apply(number);
         stateFollower.complete(follow(TopicName.MQTT_STATE, true, this::applyState));
-        return (common == null
-                        ? CompletableFuture.<Void>completedFuture(null)
-                        : common.syncSaved().thenRunAsync(() -> adopt(common), context.executor()))
-                .thenRun(() -> savedFollower.complete(follow(TopicName.MQTT_RETAINED, false, this::applySaved)))
-                .thenCompose(started -> syncSaved())
+        savedFollower.complete(follow(TopicName.MQTT_RETAINED, false, this::applySaved));
+        return savedFollower
+                .thenCompose(TopicFollower::sync)
                 .thenCombineAsync(syncSessions(), (saved, state) -> locked(() -> begin(position)), context.executor())
                 .handle((begun, failure) -> {
                     if (failure != null) fail(failure);
@@ -242,8 +215,7 @@ public final class Shard {
             long stateOffset, Map<TopicIdPartition, EpochOffset> heads) {
         if (stateEnd < stateOffset)
             return syncSessions().thenComposeAsync(synced -> reach(0, heads), context.executor());
-        if (number == Shards.COMMON || heads.isEmpty() || unreached(heads).isEmpty())
-            return CompletableFuture.completedFuture(Map.of());
+        if (heads.isEmpty() || unreached(heads).isEmpty()) return CompletableFuture.completedFuture(Map.of());
         FanOut log = context.retainedRecords();
         return log.sync()
                 .thenApplyAsync(
@@ -294,19 +266,11 @@ public final class Shard {
         return locked(() -> subscriber != null && subscriber.isBlocked(lane));
     }
 
-    private void adopt(Shard common) {
-        adopted =
-                common.locked(() -> locked(() -> retained.adopt(common.messages, topic -> Shards.of(topic) == number)));
-    }
-
     private boolean begin(List<MqttOffset> position) {
         sessions.loaded();
-        retained.loaded();
-        if (number != Shards.COMMON) {
-            retained.followLog();
-            subscriber = context.retainedRecords()
-                    .resume(Offsets.of(position), List.of(Integer.toString(number)), this::applyLoggedSoon);
-        }
+        retained.followLog();
+        subscriber = context.retainedRecords()
+                .resume(Offsets.of(position), List.of(Integer.toString(number)), this::applyLoggedSoon);
         isLoaded = true;
         return true;
     }
@@ -322,7 +286,6 @@ public final class Shard {
 
     private void applySaved(List<LogRecord> records, long nextOffset) {
         for (LogRecord record : records) retained.readSaved(record, System.currentTimeMillis());
-        savedEnd = nextOffset;
     }
 
     private void applyLoggedSoon() {

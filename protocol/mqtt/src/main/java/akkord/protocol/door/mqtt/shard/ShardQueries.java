@@ -2,7 +2,6 @@ package akkord.protocol.door.mqtt.shard;
 
 import akkord.protocol.call.CallKind;
 import akkord.protocol.door.mqtt.state.OwnersCodec;
-import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.grpc.v1.MqttClient;
 import akkord.protocol.grpc.v1.MqttShardPage;
 import akkord.protocol.grpc.v1.ReadMqttShardsRequest;
@@ -98,11 +97,6 @@ public final class ShardQueries {
 
     private CompletionStage<Map<Integer, MqttShardPage>> askHolders(ReadMqttShardsRequest request) {
         return retries.run(request.getShardsMap().keySet(), () -> attempt(request));
-    }
-
-    /** Completes when this node has loaded the common shard. Fails after the timeout. */
-    public CompletionStage<Shard> common() {
-        return retries.run(Set.of(Shards.COMMON), () -> CompletableFuture.completedFuture(held.require(Shards.COMMON)));
     }
 
     public void close() {

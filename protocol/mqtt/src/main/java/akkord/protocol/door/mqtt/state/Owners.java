@@ -1,10 +1,7 @@
 package akkord.protocol.door.mqtt.state;
 
-import akkord.protocol.domain.TopicIdPartition;
-import akkord.protocol.services.client.EpochOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** All stored connections of one client id, at one offset of the state topic. Usually there is one. Immutable. */
@@ -61,21 +58,6 @@ public record Owners(String clientId, List<Owner> all) {
                     + (owner.checkpoint() == null ? 0 : owner.checkpoint().size());
         }
         return bytes;
-    }
-
-    /** The records that give the session to another partition, without its connection. */
-    public List<StateChange> offlineCopy(Map<TopicIdPartition, EpochOffset> logEnds, long nowMillis) {
-        Owner current = current();
-        if (current == null) return List.of();
-        StateChange presence = StateKey.presence(clientId, current.token())
-                .set(current.offline(nowMillis).clearWillSender().build());
-        Checkpoint checkpoint = current.checkpoint();
-        return checkpoint == null
-                ? List.of(presence)
-                : List.of(
-                        StateKey.session(clientId, current.token())
-                                .set(Offsets.withEpochs(checkpoint.session(), logEnds)),
-                        presence);
     }
 
     public List<StateChange> deletions() {

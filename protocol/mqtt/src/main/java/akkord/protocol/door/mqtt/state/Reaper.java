@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for sessions without a connection: marks those of dead nodes as offline, publishes wills, and deletes expired sessions and
- * obsolete records. The holder of the shard does this. A live node looks after its own connections, and in the common shard also after
- * their offline sessions. The reaper never writes a checkpoint, so
+ * obsolete records. The holder of the shard does this. A live node looks after its own connections. The reaper never writes a checkpoint, so
  * acting on an outdated table cannot set a session back.
  *
  * @param isOpenHere whether a connection of this node has the token
@@ -62,8 +61,7 @@ public record Reaper(int shard, Nodes nodes, LongPredicate isOpenHere, long clai
                 changes.add(key.set(presence.toBuilder().clearWillSender().build()));
         } else if (current.isWillDue(nowMillis)) {
             MqttPresence.Builder next = presence.toBuilder();
-            if (!isSender && presence.hasWillSender() && shard != Shards.COMMON)
-                Owner.addWriter(next, presence.getWillSender());
+            if (!isSender && presence.hasWillSender()) Owner.addWriter(next, presence.getWillSender());
             changes.add(key.set(
                     (isSender ? next.clearWill().clearWillSender() : next.setWillSender(nodes.self())).build()));
             if (isSender) return current.will(nowMillis);
@@ -82,7 +80,7 @@ public record Reaper(int shard, Nodes nodes, LongPredicate isOpenHere, long clai
     private boolean isResponsibleFor(MqttPresence presence) {
         if (presence.hasWillSender() && nodes.isAlive(presence.getWillSender()))
             return presence.getWillSender().equals(nodes.self());
-        boolean isKnownToItsNode = shard == Shards.COMMON || presence.getPhase() == MqttPresence.Phase.PHASE_ONLINE;
+        boolean isKnownToItsNode = presence.getPhase() == MqttPresence.Phase.PHASE_ONLINE;
         return isKnownToItsNode && nodes.isAlive(presence.getNode())
                 ? presence.getNode().equals(nodes.self())
                 : nodes.looksAfter(shard);

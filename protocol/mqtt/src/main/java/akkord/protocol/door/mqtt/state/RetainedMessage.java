@@ -6,22 +6,15 @@ import akkord.protocol.door.mqtt.packet.MessageRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic's retained message. Below feature level 5 it has a {@code sentAt}, and from then on an {@code origin}.
+ * A topic's retained message.
  *
- * @param sentAt for a QoS 2 message from a persistent session, the end of the topic of retained messages when it was first sent;
- *     otherwise {@link MessageRecords#UNDATED}
+ * @param origin null for a message that was migrated from feature level 4
  */
-public record RetainedMessage(
-        Message message, long sentAt, @Nullable Origin origin) {
-
-    public RetainedMessage(Message message, long sentAt) {
-        this(message, sentAt, null);
-    }
+public record RetainedMessage(Message message, @Nullable Origin origin) {
 
     /** The record for the topic of retained messages. */
     LogRecord record() {
         LogRecord record = MessageRecords.record(message);
-
         return origin == null ? record : origin.addTo(record);
     }
 }

@@ -54,7 +54,8 @@ public final class RetainedMessages {
             return MqttRetainedMessage.newBuilder()
                     .setRecord(RecordProtos.proto(
                             retained.record().with(null, retained.message().payload())))
-                    .setSentAt(retained.sentAt())
+                    // A node of 0.4.0 may skip a message at QoS 2 unless this is negative.
+                    .setSentAt(-1)
                     .build()
                     .toByteString();
         }
@@ -132,7 +133,6 @@ public final class RetainedMessages {
         LogRecord record = RecordProtos.record(stored.getRecord());
         return new RetainedMessage(
                 MessageRecords.message(topic(entry.getKey()), record.valueOrEmpty(), record.headers()),
-                stored.getSentAt(),
                 Origin.of(record));
     }
 

@@ -12,14 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides each topic's retained message: the last one in the log that subscribers read.
- * The topic of retained messages only saves the result, so that a node can start from there. Below feature
- * level 5 that topic decides instead, because older nodes write to it. Not thread-safe.
+ * The topic of retained messages only saves the result, so that a node can start from there. Not thread-safe.
  */
 public final class RetainedTable {
 
@@ -35,7 +32,6 @@ public final class RetainedTable {
     /** The latest saved removals, which a late record of an older value must not undo. */
     private final Map<String, Origin> removals = new LinkedHashMap<>();
 
-    private boolean isLoaded;
     private boolean followsLog;
 
     /** @param hasRoom see {@link RetainedLimit#keeps} */
@@ -44,14 +40,8 @@ public final class RetainedTable {
         this.hasRoom = hasRoom;
     }
 
-    /** The messages that were saved before this call are kept whatever the limit. */
-    public void loaded() {
-        isLoaded = true;
-    }
-
-    /** From now on only {@link #readLogged} changes a message. */
+    /** From now on only {@link #readLogged} changes a message. Those that were saved before are kept whatever the limit. */
     public void followLog() {
-        isLoaded = true;
         followsLog = true;
         removals.clear();
     }
@@ -59,11 +49,11 @@ public final class RetainedTable {
     /** A record of the topic of retained messages. A node that was frozen may have saved an old value late, which is saved anew. */
     public void readSaved(LogRecord record, long nowMillis) {
         Origin origin = Origin.of(record);
-        RetainedMessage saved = new RetainedMessage(copy(record), MessageRecords.sentAt(record), origin);
+        RetainedMessage saved = new RetainedMessage(copy(record), origin);
         String topic = saved.message().topic();
         RetainedMessage current = messages.get(topic);
         Origin known = current != null ? current.origin() : removals.get(topic);
-        if (followsLog || (known != null && origin != null && known.isAfter(origin))) {
+        if (followsLog || (known != null && isOlder(saved, known))) {
             boolean isSame = current == null
                     ? saved.message().payload().isEmpty()
                     : current.message().equals(saved.message()) && Objects.equals(known, origin);
@@ -76,10 +66,16 @@ public final class RetainedTable {
             removals.remove(removals.keySet().iterator().next());
     }
 
+    /** A value without an origin is a migration's copy, and so older than all others. An expiry's removal has none either. */
+    private static boolean isOlder(RetainedMessage saved, Origin known) {
+        Origin origin = saved.origin();
+        return origin == null ? !saved.message().payload().isEmpty() : known.isAfter(origin);
+    }
+
     /** A record of a routed topic that has the retain flag. After a start, records come again that are saved already. */
     public void readLogged(TopicIdPartition partition, LogRecord record, long nowMillis) {
         Origin origin = new Origin(partition, record.offset(), record.leaderEpoch());
-        RetainedMessage logged = new RetainedMessage(copy(record), MessageRecords.UNDATED, origin);
+        RetainedMessage logged = new RetainedMessage(copy(record), origin);
         RetainedMessage current = messages.get(logged.message().topic());
         if (current != null && current.origin() != null && current.origin().isAfter(origin)) return;
         set(logged, nowMillis);
@@ -88,19 +84,6 @@ public final class RetainedTable {
 
     public void removeExpired(long nowMillis) {
         for (String topic : messages.removeExpired(nowMillis)) if (followsLog) unsaved.putIfAbsent(topic, null);
-    }
-
-    /** Takes over messages of the common shard as unsaved ones, and returns their topics. Call it before {@link #readSaved}. */
-    public List<String> adopt(RetainedMessages common, Predicate<String> isOwn) {
-        List<String> topics = Stream.iterate(common.topicAfter(""), Objects::nonNull, common::topicAfter)
-                .filter(isOwn)
-                .toList();
-        for (String topic : topics) {
-            messages.set(new RetainedMessage(
-                    Objects.requireNonNull(common.get(topic)).message(), MessageRecords.UNDATED));
-            unsaved.put(topic, null);
-        }
-        return topics;
     }
 
     public int unsavedCount() {
@@ -132,7 +115,7 @@ public final class RetainedTable {
     private boolean set(RetainedMessage next, long nowMillis) {
         Message message = next.message();
         boolean isKept = !message.hasExpired(nowMillis)
-                && (!isLoaded || hasRoom.test(message, messages.bytesOfTopic(message.topic())));
+                && (!followsLog || hasRoom.test(message, messages.bytesOfTopic(message.topic())));
         if (isKept) messages.set(next);
         else messages.remove(message.topic());
         return isKept;

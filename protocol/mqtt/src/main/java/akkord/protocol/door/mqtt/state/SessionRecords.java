@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionRecords {
 
-    /** The generations of the spread shards begin here, above those of the sessions that were moved there from the common shard. */
+    /** The generations of the shards begin here, above those of the sessions that were migrated from the common partition. */
     private static final long SPREAD_GENERATION_MIN = 1L << 40;
 
     private static final int COMMON_VALUES_MAX = 64;
@@ -113,8 +113,7 @@ public final class SessionRecords {
             for (Owner other : owners.all()) generation = Math.max(generation, other.generation() + 1);
             return written.setGeneration(generation).build();
         }
-        // Older versions also read the common shard, and all readers must agree.
-        if (old != null && firstGeneration > 0) keepEnded(old.presence(), written);
+        if (old != null) keepEnded(old.presence(), written);
         boolean isUnknown = old == null || !old.hasPresence();
         boolean wasDeleted = isUnknown && written.getGeneration() >= completeFrom;
         return wasDeleted || written.getGeneration() < 0 ? Owner.NO_PRESENCE : written.build();

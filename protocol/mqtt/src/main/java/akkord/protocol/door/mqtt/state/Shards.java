@@ -21,13 +21,13 @@ import java.util.stream.IntStream;
  */
 public final class Shards {
 
-    /** Below feature level 5 this shard has everything, and every node holds it. Its partition also has the routes and rules. */
+    /** The partition of the state that belongs to no shard, such as routes and rules. Every node reads it. */
     public static final int COMMON = 0;
 
     /** Part of the stored form. It divides evenly among 2, 3, 4 and 6 nodes. */
     public static final int COUNT = 12;
 
-    /** The shards from feature level 5 on. */
+    /** The numbers of all shards. */
     public static final List<Integer> SPREAD =
             IntStream.rangeClosed(1, COUNT).boxed().toList();
 

@@ -35,10 +35,7 @@ public record StateKey(Kind kind, String name, String qualifier) {
 
     private static final Kind[] KINDS = Kind.values();
 
-    /** From this record on, no connection uses the common shard. */
-    public static final StateKey SEALED = new StateKey(Kind.LAYOUT, "sealed", "");
-
-    /** The sessions are in the spread shards. The value is the position at which their retained messages begin to follow the log. */
+    /** The shards are open for use. The value is the position at which their retained messages begin to follow the routed topics. */
     public static final StateKey SPREAD = new StateKey(Kind.LAYOUT, "spread", "");
 
     /** A routed topic has had so many partitions. */

@@ -100,7 +100,7 @@ class RetainedSearchTest {
 
     private static RetainedMessage retained(String topic) {
         return new RetainedMessage(
-                new Message(topic, ByteString.copyFromUtf8("1"), 0, true, Message.Properties.NONE, ""), 0);
+                new Message(topic, ByteString.copyFromUtf8("1"), 0, true, Message.Properties.NONE, ""), null);
     }
 
     /** The keys of a search that needs only one page. */

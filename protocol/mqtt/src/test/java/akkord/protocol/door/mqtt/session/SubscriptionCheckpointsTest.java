@@ -19,8 +19,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SubscriptionCheckpointsTest {
 
@@ -34,13 +32,13 @@ class SubscriptionCheckpointsTest {
         long bytes = 0;
         for (int number = 0; number < 5000; number++) {
             subscribe("devices/" + number + "/command", Map.of());
-            bytes += store(true);
+            bytes += store();
         }
         assertThat(bytes).isLessThan(20_000_000);
         assertRestored();
 
         bytes = 0;
-        for (int message = 0; message < 400; message++) bytes += store(true);
+        for (int message = 0; message < 400; message++) bytes += store();
         assertThat(bytes).isLessThan(500_000);
     }
 
@@ -48,13 +46,12 @@ class SubscriptionCheckpointsTest {
     void theFiltersOfOneSubscribeShareTheirStart() throws Exception {
         Map<TopicIdPartition, EpochOffset> start = start(256, 7);
         for (int number = 0; number < 10_000; number++) subscribe("devices/" + number, start);
-        assertThat(store(true)).isLessThan(300_000);
+        assertThat(store()).isLessThan(300_000);
         assertRestored();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void everyCheckpointRestoresTheSubscriptions(boolean allowsChanges) throws Exception {
+    @Test
+    void everyCheckpointRestoresTheSubscriptions() throws Exception {
         Random random = new Random(1);
         for (int step = 0; step < 1000; step++) {
             String filter =
@@ -63,14 +60,11 @@ class SubscriptionCheckpointsTest {
             if (known == null) subscribe(filter, start(random.nextInt(3), step));
             else if (random.nextBoolean()) byFilter.remove(filter);
             else known.retainedAfter = "topic" + step;
-            store(allowsChanges);
+            store();
             assertRestored();
             Checkpoint last = Objects.requireNonNull(stored);
             assertThat(last.shared()).hasSize((int)
                     byFilter.values().stream().filter(Subscription::isShared).count());
-            if (!allowsChanges)
-                assertThat(last.changes() == null && last.session().getStartsCount() == 0)
-                        .isTrue();
         }
     }
 
@@ -81,9 +75,9 @@ class SubscriptionCheckpointsTest {
         byFilter.put(filter, subscription);
     }
 
-    private int store(boolean allowsChanges) throws Exception {
+    private int store() throws Exception {
         MqttSession.Builder session = MqttSession.newBuilder().setSequence(++sequence);
-        checkpoints.store(byFilter, session, allowsChanges);
+        checkpoints.store(byFilter, session);
         StateKey key = session.getBaseSequence() == 0 ? StateKey.session("a", 1) : StateKey.changes("a", 1);
         stored = Checkpoint.after(stored, key.set(session.build()));
         return session.build().getSerializedSize();

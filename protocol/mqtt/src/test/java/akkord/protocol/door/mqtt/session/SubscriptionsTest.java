@@ -87,7 +87,7 @@ class SubscriptionsTest {
     void anEmptySearchThatWasStoredAsDueIsStoredAsDone() {
         isShardRemote = true;
         assertWaitsForCheckpoint(LAMP, 0);
-        duringSearch = () -> subscriptions.store(MqttSession.newBuilder(), true);
+        duringSearch = () -> subscriptions.store(MqttSession.newBuilder());
 
         assertWaitsForCheckpoint(LAMP, 0);
     }
@@ -106,7 +106,7 @@ class SubscriptionsTest {
 
     private void retain(String topic) {
         retained.set(new RetainedMessage(
-                new Message(topic, ByteString.copyFromUtf8("on"), 1, true, Message.Properties.NONE, ""), -1));
+                new Message(topic, ByteString.copyFromUtf8("on"), 1, true, Message.Properties.NONE, ""), null));
     }
 
     /** Stands in for a node whose log is empty. */
@@ -126,7 +126,6 @@ class SubscriptionsTest {
             case "heads", "position", "close" -> Map.of();
             case "probe" -> Reflection.newProxy(Subscribing.Probe.class, this::answer);
             case "hasReached" -> true;
-            case "retainedEnd" -> 0L;
             case "withoutRetained" -> isShardRemote || retained.mayMatch("lamp") ? List.of() : List.of("lamp");
             default -> null;
         };

@@ -6,7 +6,6 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.packet.ClientPacket;
 import akkord.protocol.door.mqtt.packet.Message;
-import akkord.protocol.door.mqtt.packet.MessageRecords;
 import akkord.protocol.door.mqtt.state.HeapTable;
 import akkord.protocol.door.mqtt.state.Offsets;
 import akkord.protocol.door.mqtt.state.Origin;
@@ -140,7 +139,6 @@ class DiskCacheTest {
                 true,
                 Message.Properties.NONE,
                 "device" + number);
-        return new RetainedMessage(
-                message, MessageRecords.UNDATED, new Origin(new TopicIdPartition(new TopicId(1, 1), 0), number));
+        return new RetainedMessage(message, new Origin(new TopicIdPartition(new TopicId(1, 1), 0), number));
     }
 }

@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 
 /** One history: three nodes and three clients under random faults, then a calm, after which the promises are checked. */
 final class Cluster {
@@ -49,9 +48,9 @@ final class Cluster {
         logs = new Logs(world, () -> nodes.forEach(Node::onAppend));
         isPunctual = !hasLosses && world.oneIn(4);
         hasFailingWrites = !isPunctual;
-        hasTransactions = !logs.isLevelFour && world.oneIn(2);
+        hasTransactions = !logs.isPlain && world.oneIn(2);
         for (int number = 0; number < RETAINED; number++)
-            logs.retain(Client.message("kept/" + number, "kept " + number, 2, true), OptionalLong.empty());
+            logs.retain(Client.message("kept/" + number, "kept " + number, 2, true));
         for (int id = 0; id < 3; id++) nodes.add(new Node(world, this, id, ++epochs));
         for (String id : List.of("a", "b", "c")) clients.add(new Client(world, this, id));
     }
@@ -60,9 +59,9 @@ final class Cluster {
         for (int step = 0; step < STEPS; step++) if (world.oneIn(8) || !world.step()) disturb();
         calmDown();
         clients.forEach(this::checkMessages);
-        if (!logs.isLevelFour) checkCurrentValues();
+        checkCurrentValues();
         checkTransactions();
-        if (!logs.isLevelFour && !hasLosses && world.oneIn(4)) checkLongOutages();
+        if (!logs.isPlain && !hasLosses && world.oneIn(4)) checkLongOutages();
         killAllConnections();
         clients.forEach(this::checkWills);
         checkTables();
@@ -81,7 +80,7 @@ final class Cluster {
         logs.appendAfterOtherPartition(Client.message("live/level", "older", 1, false), 0);
         logs.appendAfterOtherPartition(Client.message("live/level", "newer", 1, false), 1);
         node.readMessages(List.of(Logs.PARTITIONS.get(1)));
-        boolean hasOutage = !logs.isLevelFour && world.oneIn(2);
+        boolean hasOutage = !logs.isPlain && world.oneIn(2);
         if (hasOutage) {
             logs.appendAfterOtherPartition(Client.message("live/gate", "open", 1, true), 0);
             logs.loseLeader(0);
@@ -203,7 +202,6 @@ final class Cluster {
         world.check(client.isIdle(), client.id, "is not served although nothing fails");
         for (int number = 0; number < RETAINED; number++)
             world.check(client.received.containsKey("kept " + number), client.id, "lacks the retained message", number);
-        checkNewestRetained(client);
         List<String> log = logs.payloadsOf(client.id);
         for (Client.Sent sent : client.sent) {
             int copies = Collections.frequency(log, sent.payload());
@@ -428,28 +426,6 @@ final class Cluster {
                 "online".equals(away.lastValues.get("live/door")),
                 away.id,
                 "has missed the current value while it was away");
-    }
-
-    /** Every subscriber has the topic's last retained message, whether it was published before or after the SUBSCRIBE. */
-    private void checkNewestRetained(Client publisher) {
-        Message last = null;
-        for (RetainedMessage each : logs.retained)
-            if (each.message().topic().equals("live/" + publisher.id)) last = each.message();
-        if (last == null || hasLosses) return;
-        String payload = last.payload().toStringUtf8();
-        // Resent messages of QoS 1 are appended again and those of QoS 2 are not, so the log may end with another
-        // message.
-        String logged = payload;
-        for (String each : logs.payloadsOf(publisher.id)) {
-            Client.Sent sent = byPayload.get(each);
-            if (sent != null && sent.message.retain() && sent.message.topic().equals(last.topic())) logged = each;
-        }
-        for (Client subscriber : clients)
-            world.check(
-                    subscriber.received.containsKey(payload) || subscriber.received.containsKey(logged),
-                    subscriber.id,
-                    "lacks the retained message",
-                    payload);
     }
 
     private void checkWills(Client client) {

@@ -44,7 +44,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -88,6 +87,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
     private boolean isBroken;
     private boolean isCut;
     private boolean isClaimed;
+    private boolean isClosed;
     private boolean hasInputEnded;
 
     Connection(Node node, ClientPacket.Connect connect, Consumer<ServerPacket> client, Runnable onClosed) {
@@ -148,6 +148,10 @@ final class Connection implements ClientLink, StateLog, Publishing {
         Owner own = owners.of(token);
         boolean isBlind = world.fault == Fault.IGNORES_NEWER_CLAIMS && own != null && own.isOnline();
         session.onOwners(isBlind ? new Owners(clientId, List.of(own)) : owners);
+        world.check(
+                isClosed || own == null || !own.isOnline() || !owners.hasNewerThan(own),
+                clientId,
+                "keeps a connection after a newer one has claimed its id");
         decode();
     }
 
@@ -181,6 +185,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
 
     @Override
     public void close() {
+        isClosed = true;
         if (!isCut) toClient.add(onClosed);
     }
 
@@ -198,11 +203,6 @@ final class Connection implements ClientLink, StateLog, Publishing {
     @Override
     public boolean isAlive(MqttNode other) {
         return world.fault != Fault.SKIPS_HANDOVER && node.isAlive(other);
-    }
-
-    @Override
-    public boolean allowsChanges() {
-        return !logs.isLevelFour;
     }
 
     @Override
@@ -229,16 +229,8 @@ final class Connection implements ClientLink, StateLog, Publishing {
     }
 
     @Override
-    public void retain(Message message, OptionalLong sentAt, Consumer<Outcome> done) {
-        if (!logs.isLevelFour) {
-            run(() -> done.accept(Outcome.WRITTEN));
-            return;
-        }
-        boolean isRedated = world.fault == Fault.DATES_RESENT_RETAINED_ANEW && sentAt.isPresent();
-        publish(
-                node.toRetained,
-                () -> logs.retain(message, isRedated ? OptionalLong.of(logs.retained.size()) : sentAt),
-                done);
+    public void admitRetained(Message message, Consumer<Outcome> done) {
+        run(() -> done.accept(Outcome.WRITTEN));
     }
 
     @Override
@@ -253,7 +245,6 @@ final class Connection implements ClientLink, StateLog, Publishing {
         if (producerId < 0) producerId = logs.producerIds++;
         if (message.retain()) node.readRetained();
         MqttSlot slot = MqttSlot.newBuilder()
-                .setRetainedEnd(node.retainedOffset)
                 .setPacketId(packetId)
                 .setProducerId(producerId)
                 .setSequence(nextSequence)
@@ -280,15 +271,13 @@ final class Connection implements ClientLink, StateLog, Publishing {
     }
 
     private void publishOwn(Runnable append, Consumer<Outcome> done) {
-        BooleanSupplier passes =
-                node.permit(() -> logs.isLevelFour || node.table.get(clientId).isHeldBy(token));
+        BooleanSupplier passes = node.permit(() -> node.table.get(clientId).isHeldBy(token));
         node.write(
                 node.toMessages,
                 () -> isBroken || !passes.getAsBoolean(),
                 () -> {
                     world.check(
-                            logs.isLevelFour
-                                    || node.cluster.acceptedGenerations.getOrDefault(clientId, 0L) <= generation,
+                            node.cluster.acceptedGenerations.getOrDefault(clientId, 0L) <= generation,
                             clientId,
                             "writes after its successor's CONNACK");
                     append.run();
@@ -336,7 +325,6 @@ final class Connection implements ClientLink, StateLog, Publishing {
             case FORGETS_IN_FLIGHT -> stored.clearInFlight();
             case FORGETS_DUE_RETAINED ->
                 stored.getSubscriptionsBuilderList().forEach(each -> each.clearRetainedAfter());
-            case FORGETS_RETAINED_END -> stored.getSubscriptionsBuilderList().forEach(each -> each.clearRetainedEnd());
             case FORGETS_HELD_BACK -> stored.getSubscriptionsBuilderList().forEach(each -> each.clearHeldBack());
             case STORES_PRESENT_EPOCHS ->
                 stored.getPositionBuilderList()
@@ -430,8 +418,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
                     node.readMessages();
                     Map<TopicIdPartition, EpochOffset> ends = new HashMap<>(heads());
                     for (TopicIdPartition each : Logs.PARTITIONS)
-                        if (logs.isLeaderless(each) && !logs.isLevelFour)
-                            ends.put(each, EpochOffset.endOf(logs.epoch(each)));
+                        if (logs.isLeaderless(each)) ends.put(each, EpochOffset.endOf(logs.epoch(each)));
                     run(() -> done.accept(ends));
                 });
         }
@@ -439,7 +426,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
         @Override
         public List<String> withoutRetained(List<String> filters) {
             // The node of every other connection does not hold the shard.
-            if (logs.isLevelFour || token % 2 == 0) return List.of();
+            if (token % 2 == 0) return List.of();
             RetainedMessages held = retained(node);
             if (!node.unreached(heads()).isEmpty()) return List.of();
             return filters.stream()
@@ -452,8 +439,7 @@ final class Connection implements ClientLink, StateLog, Publishing {
         @Override
         public void syncRetained(Runnable done) {
             run(() -> {
-                if (logs.isLevelFour) node.readRetained();
-                else node.readMessages();
+                node.readMessages();
                 run(done);
             });
         }
@@ -471,11 +457,6 @@ final class Connection implements ClientLink, StateLog, Publishing {
         @Override
         public boolean waitsFor(String mqttTopic, TopicIdPartition partition) {
             return world.fault != Fault.OVERTAKES_HELD_BACK;
-        }
-
-        @Override
-        public long retainedEnd() {
-            return world.fault == Fault.TAKES_OLD_RETAINED_END ? Cluster.RETAINED : node.retainedOffset;
         }
 
         @Override
@@ -553,11 +534,12 @@ final class Connection implements ClientLink, StateLog, Publishing {
         }
 
         private RetainedMessages retained(Node holder) {
-            if (!logs.isLevelFour && world.fault != Fault.ASKS_HOLDER_THAT_IS_BEHIND) holder.readRetained();
+            if (world.fault != Fault.ASKS_HOLDER_THAT_IS_BEHIND) holder.readRetained();
             if (world.fault != Fault.KNOWS_NO_NEWER_RETAINED) return holder.retained;
             RetainedMessages outdated = new RetainedMessages(HeapTable::new);
             logs.retained.forEach(outdated::set);
-            for (Message each : Lists.reverse(logs.all)) if (each.retain()) outdated.set(new RetainedMessage(each, -1));
+            for (Message each : Lists.reverse(logs.all))
+                if (each.retain()) outdated.set(new RetainedMessage(each, null));
             return outdated;
         }
 

@@ -15,12 +15,6 @@ enum Fault {
     FORGETS_PUBREC,
     /** A checkpoint does not show that retained messages are still due. */
     FORGETS_DUE_RETAINED,
-    /** A checkpoint does not show which retained messages are newer than a subscription. */
-    FORGETS_RETAINED_END,
-    /** Retained messages from before a subscription are taken for newer than it. */
-    TAKES_OLD_RETAINED_END,
-    /** A resent QoS 2 message is taken for newer than a subscription, although its record is older. */
-    DATES_RESENT_RETAINED_ANEW,
     /** The retained messages of one topic are spread over partitions, which subscribers read in any order. */
     PARTITIONS_RETAINED_BY_CLIENT,
 

@@ -25,7 +25,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -46,8 +45,8 @@ final class Logs {
     /** The messages of all partitions, in the order in which they were committed. */
     final List<Message> all = new ArrayList<>();
 
-    /** At feature level 4 the topic of retained messages decides which one a topic has. */
-    final boolean isLevelFour;
+    /** Such a history has neither transactions nor long outages, so that more of it goes to the sessions. */
+    final boolean isPlain;
 
     private final Runnable onAppend;
     /** How often each node's fencing tokens were revoked. */
@@ -70,7 +69,7 @@ final class Logs {
     Logs(World world, Runnable onAppend) {
         this.world = world;
         this.onAppend = onAppend;
-        isLevelFour = world.oneIn(3);
+        isPlain = world.oneIn(3);
     }
 
     static int partitionOf(String clientId) {
@@ -138,8 +137,9 @@ final class Logs {
         };
     }
 
-    void retain(Message message, OptionalLong sentAt) {
-        retained.add(new RetainedMessage(message, sentAt.orElse(MessageRecords.UNDATED)));
+    /** Adds a retained message without a record in the log, as the migration leaves it. */
+    void retain(Message message) {
+        retained.add(new RetainedMessage(message, null));
         onAppend.run();
     }
 
@@ -174,7 +174,7 @@ final class Logs {
     }
 
     void append(Message message) {
-        boolean isByTopic = message.retain() && !isLevelFour && world.fault != Fault.PARTITIONS_RETAINED_BY_CLIENT;
+        boolean isByTopic = message.retain() && world.fault != Fault.PARTITIONS_RETAINED_BY_CLIENT;
         int partition = partitionOf(isByTopic ? message.topic() : message.publisher());
         List<LogRecord> log = messages.get(partition);
 

@@ -15,7 +15,6 @@ import akkord.protocol.door.mqtt.state.RetainedMessages;
 import akkord.protocol.door.mqtt.state.RetainedTable;
 import akkord.protocol.door.mqtt.state.SessionRecords;
 import akkord.protocol.door.mqtt.state.SessionTable;
-import akkord.protocol.door.mqtt.state.Shards;
 import akkord.protocol.door.mqtt.state.StateChange;
 import akkord.protocol.grpc.v1.MqttNode;
 import akkord.protocol.services.client.EpochOffset;
@@ -66,14 +65,13 @@ final class Node implements Nodes {
     final World.Channel toState;
 
     final World.Channel toMessages;
-    final World.Channel toRetained;
     private final World.Channel stateReads;
     private final World.Channel messageReads;
     private final MqttNode self;
     private final Reaper reaper;
     private final Set<String> reviewing = new HashSet<>();
     long stateOffset;
-    int retainedOffset;
+    private int retainedOffset;
     boolean isFrozen;
     boolean isDead;
     boolean hasSlowWrites;
@@ -91,8 +89,7 @@ final class Node implements Nodes {
         messageReads = world.channel(() -> isRunning() && !hasSlowReads);
         toState = world.channel(() -> !isFrozen);
         toMessages = world.channel(() -> !isFrozen && !hasSlowWrites && cluster.logs.leaderless < 0);
-        toRetained = world.channel(() -> !isFrozen);
-        int shard = cluster.logs.isLevelFour ? Shards.COMMON : 1;
+        int shard = 1;
         records = new SessionRecords(shard, ClientPacket.FOREVER_SECONDS);
         table = new SessionTable(records, HeapTable::new);
         reaper = new Reaper(shard, this, connections::containsKey, CLAIM_TIMEOUT_MILLIS);
@@ -139,10 +136,12 @@ final class Node implements Nodes {
         isDead = true;
         isFrozen = false;
         hasSlowWrites = false;
-        for (World.Channel writes : List.of(toState, toMessages, toRetained)) {
+        for (World.Channel writes : List.of(toState, toMessages)) {
             if (world.oneIn(2)) writes.clear();
             else if (cluster.isPunctual) writes.runAll();
         }
+        // This draw keeps the histories of the seeds that tests name.
+        world.oneIn(2);
         List.of(loop, stateReads, messageReads).forEach(World.Channel::clear);
     }
 
@@ -283,7 +282,6 @@ final class Node implements Nodes {
             RetainedMessage next = cluster.logs.retained.get(retainedOffset++);
             retained.set(next);
         }
-        if (cluster.logs.isLevelFour) return;
         for (TopicIdPartition partition : Logs.PARTITIONS)
             if (!cluster.logs.isLeaderless(partition))
                 applyRetained(partition, log(partition).size(), cluster.logs.epoch(partition));
@@ -313,7 +311,7 @@ final class Node implements Nodes {
 
     /** The heads of another node below which this one may lack retained messages. */
     Map<TopicIdPartition, EpochOffset> unreached(Map<TopicIdPartition, EpochOffset> wanted) {
-        if (cluster.logs.isLevelFour || world.fault == Fault.HIDES_UNREACHED_HEADS) return Map.of();
+        if (world.fault == Fault.HIDES_UNREACHED_HEADS) return Map.of();
         return Maps.filterKeys(
                 wanted, lane -> cluster.logs.isLeaderless(lane) && !PartitionLanes.hasReached(applied, wanted, lane));
     }
@@ -380,9 +378,9 @@ final class Node implements Nodes {
         post(() -> review(owners.clientId()));
     }
 
-    /** Any node that is not dead may be the one that answers a query. At feature level 4 each node asks itself. */
+    /** Any node that is not dead may be the one that answers a query. */
     Node holder() {
         Node other = world.anyOf(cluster.nodes);
-        return other.isDead || cluster.logs.isLevelFour ? this : other;
+        return other.isDead ? this : other;
     }
 }

@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class SessionSimulationTest {
     /** Few histories find these faults, so their search begins at one that did. */
-    private static final Map<Fault, Long> FIRST_SEEDS = Map.of(
-            Fault.DATES_RESENT_RETAINED_ANEW, 231L, Fault.IGNORES_NEWER_CLAIMS, 1340L, Fault.SKIPS_HANDOVER, 101L);
+    private static final Map<Fault, Long> FIRST_SEEDS = Map.of(Fault.SKIPS_HANDOVER, 101L);
 
     @Test
     void everyHistoryKeepsThePromises() {

@@ -32,7 +32,7 @@ class FiltersTest {
     @Test
     void theTrieTheRulesAndTheRetainedMessagesMatchAlike() {
         RetainedMessages retained = new RetainedMessages(HeapTable::new);
-        NAMES.forEach(name -> retained.set(new RetainedMessage(message(name), 0)));
+        NAMES.forEach(name -> retained.set(new RetainedMessage(message(name), null)));
 
         for (String filter : FILTERS) {
             List<String> found = new ArrayList<>();
@@ -73,7 +73,8 @@ class FiltersTest {
     @Test
     void theRetainedTreeIsListedLevelByLevel() {
         RetainedMessages retained = new RetainedMessages(HeapTable::new);
-        List.of("a", "a/x", "a!", "b/y/z", "/c").forEach(name -> retained.set(new RetainedMessage(message(name), 0)));
+        List.of("a", "a/x", "a!", "b/y/z", "/c")
+                .forEach(name -> retained.set(new RetainedMessage(message(name), null)));
 
         assertThat(levels(retained.levels("", null))).containsExactly("/", "a=/", "a!=", "b/");
         assertThat(levels(retained.levels("", "a"))).containsExactly("a!=", "b/");

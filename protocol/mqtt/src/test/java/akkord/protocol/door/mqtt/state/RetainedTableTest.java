@@ -9,7 +9,6 @@ import akkord.protocol.door.mqtt.packet.Message;
 import akkord.protocol.door.mqtt.packet.MessageRecords;
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,29 +55,19 @@ class RetainedTableTest {
         assertThat(messages.get("kept")).isNotNull();
     }
 
-    @Test
-    void aResentMessageKeepsTheOffsetOfItsFirstAttemptAndShowsNoHeaderForIt() {
-        table.readSaved(
-                MessageRecords.retainedRecord(message("a", 0), OptionalLong.of(3))
-                        .at(8, 0),
-                0);
+    @ParameterizedTest
+    @ValueSource(strings = {"new", ""})
+    void aLateCopyOfTheMigrationReplacesNoNewerValueInAStartingNode(String newer) {
+        table.followLog();
+        table.readLogged(PARTITION, logged(0, newer), 0);
+        RetainedMessages loaded = new RetainedMessages(HeapTable::new);
+        RetainedTable starting = table(loaded);
 
-        assertThat(RetainedMessages.message(messages.read("a").getEntries(0)))
-                .isEqualTo(new RetainedMessage(message("a", 0), 3));
-    }
+        starting.readSaved(saved(table), 0);
+        starting.readSaved(logged(1, "migrated"), 0);
 
-    @Test
-    void aShardsOwnRecordsReplaceTheMessagesThatItAdopts() {
-        RetainedMessages common = new RetainedMessages(HeapTable::new);
-        for (String topic : List.of("foreign", "kept", "removed"))
-            common.set(new RetainedMessage(message(topic, 0), 7));
-
-        assertThat(table.adopt(common, topic -> !topic.equals("foreign"))).containsExactly("kept", "removed");
-        table.readSaved(new LogRecord(ByteString.copyFromUtf8("removed"), null, List.of()), 0);
-
-        assertThat(table.takeUnsaved(9, 9999))
-                .extracting(each -> each.keyText() + "=" + each.valueOrEmpty().toStringUtf8())
-                .containsExactly("kept=on", "removed=");
+        assertThat(value(loaded)).isEqualTo(newer);
+        assertThat(saved(starting).valueOrEmpty().toStringUtf8()).isEqualTo(newer);
     }
 
     private static Message message(String topic, long expiresAtMillis) {

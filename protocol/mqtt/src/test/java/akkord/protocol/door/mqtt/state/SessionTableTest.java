@@ -3,36 +3,16 @@ package akkord.protocol.door.mqtt.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.codec.LogRecord;
-import akkord.protocol.domain.TopicId;
-import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.grpc.v1.MqttPresence;
-import akkord.protocol.grpc.v1.MqttSession;
-import akkord.protocol.services.client.EpochOffset;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class SessionTableTest {
 
     private final SessionTable table = new SessionTable(Shards.COMMON);
-
-    @Test
-    void aMovedSessionGetsAnEpochOnlyWhereItHasNoneAndIsInsideTheLog() {
-        TopicIdPartition partition = new TopicIdPartition(new TopicId(1, 1), 0);
-        EpochOffset beyond = new EpochOffset(11, EpochOffset.NO_EPOCH);
-        MqttSession.Builder stored = MqttSession.newBuilder();
-        for (EpochOffset each : List.of(new EpochOffset(7, EpochOffset.NO_EPOCH), new EpochOffset(7, 1), beyond))
-            stored.addPosition(Offsets.stored(partition, each));
-
-        MqttSession moved = Offsets.withEpochs(stored.build(), Map.of(partition, new EpochOffset(10, 3)));
-
-        assertThat(moved.getPositionList())
-                .map(Offsets::offset)
-                .containsExactly(new EpochOffset(7, 3), new EpochOffset(7, 1), beyond);
-    }
 
     @Test
     void theLongestExpiryAlsoAppliesToASessionThatWasStoredWithout() throws Exception {
@@ -76,23 +56,6 @@ class SessionTableTest {
         assertThat(table.get("loaded").current()).isNotNull();
         assertThat(table.get("deleted").current()).isNull();
         assertThat(table.get("missed").current()).isNotNull();
-    }
-
-    @Test
-    void aMovedSessionYieldsToTheShardsFirstClaimAndALateCopyDoesNotBringItBack() throws Exception {
-        applyOnline(5000, "lamp", 4000);
-        List<StateChange> copy = table.get("lamp").offlineCopy(Map.of(), 0);
-        SessionTable shard = new SessionTable(1);
-        shard.reached(0);
-        Owners moved = shard.apply(0, copy.get(0));
-        shard.loaded();
-        assertThat(moved.current()).isNotNull().matches(owner -> !owner.isOnline());
-
-        shard.apply(1, moved.deletions().get(0));
-        Owners claimed = shard.apply(2, StateKey.presence("lamp", 2).set(MqttPresence.getDefaultInstance()));
-
-        assertThat(claimed.all().get(0).generation()).isGreaterThan(4000);
-        assertThat(shard.apply(3, copy.get(0)).current()).isNull();
     }
 
     @Test
