@@ -81,17 +81,29 @@ final class LevelFourData {
         checkAndContinue(false);
     }
 
+    /** Checks that a live query of 0.3.0 is paused and says why, and resumes it. */
+    static void resumeInTodaysDialect(RunningNode node, String query) {
+        assertThat(node.run("sql", "DESCRIBE LIVE QUERY " + query).succeeded().out())
+                .contains("paused", "SQL dialect of Akkord 0.3.0");
+        node.run("sql", "RESUME LIVE QUERY " + query).succeeded();
+    }
+
     private void checkAndContinue(boolean knowsDeliveries) throws Exception {
+        checkAllButTheLiveQuery(knowsDeliveries);
+        buy(7);
+        buy(70);
+
+        awaitLargePurchases(50, 70);
+    }
+
+    /** A backup of 0.3.0 has no live queries. */
+    void checkAllButTheLiveQuery(boolean knowsDeliveries) throws Exception {
         checkQueues(knowsDeliveries);
         checkMqtt();
         assertThat(run("schema", "get", "orders" + suffix, "1"))
                 .contains("amount")
                 .doesNotContain("note");
         assertThat(register(AMOUNT + "," + NOTE)).contains("version 2");
-        buy(7);
-        buy(70);
-
-        awaitLargePurchases(50, 70);
     }
 
     /** Leaves one message acknowledged, one dead, one that was delivered and returned, and one untouched. */

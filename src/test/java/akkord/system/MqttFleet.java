@@ -55,13 +55,12 @@ final class MqttFleet {
         }
     }
 
-    /** The step to feature level 5 moves the sessions, and asks connected clients to connect again. */
+    /** A device stays connected while the feature level is raised. */
     void outlives(Runnable upgrade) {
         try (MqttSocket connected = device(0)) {
             upgrade.run();
-            assertThat(connected.response().code()).isEqualTo(0x89);
+            connected.publish("state/0", "" + round, 1, true).disconnect();
         }
-        goesOn();
         goesOn();
     }
 

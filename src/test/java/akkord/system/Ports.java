@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
  */
 public final class Ports {
 
-    private static final int MIN = 12_000;
-    private static final int MAX = 32_000;
+    private static final int MIN = Integer.getInteger("akkord.ports.min", 12_000);
+    private static final int MAX = Integer.getInteger("akkord.ports.max", 32_000);
     private static final BitSet GIVEN = new BitSet();
 
     private Ports() {}

@@ -2,78 +2,111 @@ package akkord.system;
 
 import static akkord.system.ClusterContents.PATIENCE;
 import static akkord.system.ClusterContents.POLL;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static akkord.system.ReleasedBuild.FIRST;
+import static akkord.system.ReleasedBuild.FOURTH;
+import static akkord.system.ReleasedBuild.SECOND;
+import static akkord.system.ReleasedBuild.THIRD;
+import static akkord.system.ReleasedData.WRITING_OPTIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.system.LevelFourData.Doors;
+import akkord.system.kafka.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Writes what {@link ReleasedDataTest} opens: data folders of the releases, and what each release itself read from them. No test:
- * only {@code src/test/resources/released/make} runs it.
- */
+/** Has the releases write the {@link ReleasedData}. No test: only {@code src/test/resources/released/make} runs it. */
 class ReleasedDataMaker {
 
-    /** So that there are snapshots of each kind, and events behind them. */
-    static final String[] OPTIONS = {
-        "-Dakkord.journal.snapshot-entries=60",
-        "-Dakkord.controller.snapshot-every=10",
-        "-Dakkord.group.directory-snapshot-every=2",
-        "-Dakkord.share.snapshot-every=2",
-        "-Dbroker.group.initial.rebalance.delay.ms=0"
-    };
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
 
-    private final LevelFourData.Doors doors = LevelFourData.Doors.free();
+    private final Doors doors = Doors.free();
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
-    void writeWithTheFirstRelease(String ending, @TempDir Path folder) throws Exception {
-        write(ReleasedBuild.FIRST, ending, folder, OPTIONS);
+    void oneNodeOfTheFirstRelease(String ending) throws Exception {
+        oneNode(new ReleasedData(FIRST, ending), WRITING_OPTIONS);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
-    void writeWithTheSecondRelease(String ending, @TempDir Path folder) throws Exception {
-        write(ReleasedBuild.SECOND, ending, folder, LevelThreeData.withOptions(OPTIONS));
+    void oneNodeOfTheSecondRelease(String ending) throws Exception {
+        oneNode(new ReleasedData(SECOND, ending), LevelThreeData.withOptions(WRITING_OPTIONS));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
-    void writeWithTheThirdRelease(String ending, @TempDir Path folder) throws Exception {
-        write(ReleasedBuild.THIRD, ending, folder, doors.withOptions(OPTIONS));
+    void oneNodeOfTheThirdRelease(String ending) throws Exception {
+        oneNode(new ReleasedData(THIRD, ending), doors.withOptions(WRITING_OPTIONS));
     }
 
-    private void write(ReleasedBuild release, String ending, Path folder, String... options) throws Exception {
-        Path resources = Files.createDirectories(ReleasedDataTest.resources(release));
+    @Test
+    void oneNodeOfTheFourthRelease() throws Exception {
+        oneNode(new ReleasedData(FOURTH, "stopped"), doors.withOptions(WRITING_OPTIONS));
+    }
+
+    @Test
+    void threeNodesAndABackupOfTheThirdRelease() throws Exception {
+        threeNodesAndABackup(new ReleasedData(THIRD, "three-stopped"));
+    }
+
+    @Test
+    void threeNodesAndABackupOfTheFourthRelease() throws Exception {
+        threeNodesAndABackup(new ReleasedData(FOURTH, "three-killed"));
+    }
+
+    private void oneNode(ReleasedData data, String... options) throws Exception {
         try (RunningNode node = RunningNode.of(1, folder.resolve("data"), options)
-                        .builtIn(release.home())
+                        .builtIn(data.release().home())
                         .restart();
                 ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
-            SampleData sample = new SampleData(cluster, "");
-            sample.write();
-            for (String protocol : List.of("classic", "consumer")) leaveAMember(cluster, protocol);
-            if (release.featureLevel >= 3) {
-                sample.awaitCompaction();
-                new LevelThreeData(cluster).write();
-            }
-            if (release.featureLevel >= 4) new LevelFourData(node, doors, cluster, "").write();
-            if (ending.equals("killed")) node.kill9();
-            else node.stop();
-            forgetTheMachine(node.data());
-            pack(node.data(), resources.resolve(ending + ".zip"));
+            write(data.release(), node, cluster);
+            end(data, node.data(), List.of(node));
             // read after a start: a killed 0.1.0 forgets that records were deleted inside a segment
             node.restart();
-            Files.write(resources.resolve(ending + ".txt"), cluster.all());
+            data.storeContents(cluster.all());
         }
+    }
+
+    private void threeNodesAndABackup(ReleasedData data) throws Exception {
+        Path home = data.release().home();
+        try (RunningCluster nodes = RunningCluster.builtIn(
+                        home, folder, 3, node -> (node == 1 ? doors : Doors.free()).withOptions(WRITING_OPTIONS));
+                ClusterContents cluster = new ClusterContents(nodes.node(1).kafkaServer())) {
+            RunningNode first = nodes.node(1);
+            write(data.release(), first, cluster);
+            if (data.release() == THIRD) new OldMeanings(first, doors, cluster).write();
+            List<String> contents = cluster.all();
+            Path backup = folder.resolve("backup");
+            Ran ran = Ran.of(new ProcessBuilder(
+                    home.resolve("bin/akkord").toString(), "backup", backup.toString(), "--server=" + first.server()));
+            assertThat(ran.exitCode()).as(ran::toString).isZero();
+            end(data, folder, nodes.others());
+            data.storeContents(contents);
+            ReleasedData ofBackup = new ReleasedData(data.release(), "backup");
+            ofBackup.pack(backup, List.of(backup));
+            ofBackup.storeContents(contents);
+        }
+    }
+
+    private void write(ReleasedBuild release, RunningNode node, ClusterContents cluster) throws Exception {
+        SampleData sample = new SampleData(cluster, "");
+        sample.write();
+        for (String protocol : List.of("classic", "consumer")) leaveAMember(cluster, protocol);
+        if (release.featureLevel >= 3) {
+            sample.awaitCompaction();
+            new LevelThreeData(cluster).write();
+        }
+        if (release.featureLevel >= 4) new LevelFourData(node, doors, cluster, "").write();
+        if (release.featureLevel >= 5) new LevelFiveData(node).write();
     }
 
     /** A static member stays in its group when it closes. */
@@ -86,24 +119,14 @@ class ReleasedDataMaker {
         }
     }
 
-    private static void forgetTheMachine(Path data) throws IOException {
-        Path life = data.resolve("life.properties");
-        Files.writeString(life, Files.readString(life).replaceAll("(?m)^boot=.*$", "boot=another"));
-        Files.deleteIfExists(data.resolve(".lock"));
-    }
-
-    private static void pack(Path data, Path archive) throws IOException {
-        try (Stream<Path> files = Files.walk(data);
-                ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
-            // the journal's lock names a process and its host
-            for (Path file : files.filter(each -> Files.isRegularFile(each) && !each.endsWith("in_use.lock"))
-                    .sorted()
-                    .toList()) {
-                byte[] bytes = Files.readAllBytes(file);
-                assertThat(new String(bytes, UTF_8)).as("%s", file).doesNotContain(data.toString());
-                zip.putNextEntry(new ZipEntry(data.relativize(file).toString()));
-                zip.write(bytes);
-            }
+    /** Stops or kills the nodes, as the data's name says, and packs their folders. */
+    private static void end(ReleasedData data, Path root, List<RunningNode> nodes) throws IOException {
+        nodes.forEach(data.name().endsWith("killed") ? RunningNode::kill9 : RunningNode::terminate);
+        for (RunningNode node : nodes) {
+            node.awaitExitCode();
+            Path life = node.data().resolve("life.properties");
+            Files.writeString(life, Files.readString(life).replaceAll("(?m)^boot=.*$", "boot=another"));
         }
+        data.pack(root, nodes.stream().map(RunningNode::data).toList());
     }
 }

@@ -2,204 +2,193 @@ package akkord.system;
 
 import static akkord.system.ClusterContents.PATIENCE;
 import static akkord.system.ReleasedBuild.FIRST;
+import static akkord.system.ReleasedBuild.FOURTH;
+import static akkord.system.ReleasedBuild.LAST;
 import static akkord.system.ReleasedBuild.SECOND;
 import static akkord.system.ReleasedBuild.THIRD;
+import static akkord.system.ReleasedData.READING_OPTIONS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import akkord.protocol.metadata.FeatureLevel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data folders that the releases have written open whole; see {@link ReleasedDataMaker}. */
+/** The data folders of single nodes and the backups that the releases have written open whole; see {@link ReleasedData}. */
 @Execution(ExecutionMode.CONCURRENT)
-@Order(1) // builds the releases while the other lane has not come to RollingUpgradeTest
+@Order(1) // builds the last release while the other lane has not come to RollingUpgradeTest
 class ReleasedDataTest {
 
-    /** The folders grow older, and their groups must not expire. */
-    private static final String KEEP_OFFSETS = "-Dbroker.offsets.retention.minutes=" + Integer.MAX_VALUE;
-
-    /** Whatever is not held back by the feature level happens at once. */
-    private static final String[] OPTIONS = Stream.concat(
-                    Stream.of(ReleasedDataMaker.OPTIONS), Stream.of(KEEP_OFFSETS, "-Dbroker.log.cleaner.backoff.ms=50"))
-            .toArray(String[]::new);
-
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
     private final LevelFourData.Doors doors = LevelFourData.Doors.free();
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
-    void everythingIsThereAndNewerFormsWaitForTheUpgrade(String ending) throws Exception {
-        try (RunningNode node = RunningNode.start(unpacked(FIRST, ending), OPTIONS);
+    void recordsAndGroupsOfTheFirstReleaseAreThereAndNewerFeaturesWorkAtOnce(String ending) throws Exception {
+        ReleasedData data = new ReleasedData(FIRST, ending);
+        try (RunningNode node = RunningNode.start(unpacked(data), READING_OPTIONS);
                 ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
-            assertThat(cluster.all()).containsExactlyElementsOf(contents(FIRST, ending));
-            assertThat(new SampleData(cluster, "").work(job -> AcknowledgeType.ACCEPT))
-                    .isEqualTo(SampleData.JOBS_LEFT);
-            byte[] line = "more\n".getBytes(UTF_8);
-            node.run(line, "produce", "jobs", "--transactional").refused("akkord cluster upgrade");
-            node.run("query", "jobs", "--uncommitted").refused("akkord cluster upgrade");
-            assertThat(node.run("cluster", "upgrade", "--dry-run").succeeded().out())
-                    .contains("can go from feature level 1");
-            assertThat(node.data().resolve("node.properties")).content().contains("format=1");
+            assertAtNewestLevel(node);
+            SampleData sample = new SampleData(cluster, "");
+            // 0.1.0 did not compact, so four records of a compacted topic go now.
+            sample.awaitCompaction();
+            List<String> contents = cluster.all();
+            assertThat(data.migratedContents()).containsSubsequence(contents).hasSize(contents.size() + 4);
+            assertThat(sample.work(job -> AcknowledgeType.ACCEPT)).isEqualTo(SampleData.JOBS_LEFT);
 
-            assertThat(node.run("cluster", "upgrade").succeeded().out())
-                    .contains("went from feature level 1", "compaction");
-
-            node.run(line, "produce", "jobs", "--transactional").succeeded();
+            node.run("more\n".getBytes(UTF_8), "produce", "jobs", "--transactional")
+                    .succeeded();
             Eventually.holds(
                     "the log goes on", PATIENCE, () -> cluster.values("jobs").indexOf("more") == 10);
-            Eventually.holds(
-                    "it is compacted", PATIENCE, () -> cluster.values("latest").size() < 12);
-            node.run("cluster", "upgrade", "--level=1").refused("cannot be lowered");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "killed"})
     void transactionsCompactedLogsUsersAndAclsOfTheSecondReleaseAreThere(String ending) throws Exception {
-        try (RunningNode node = RunningNode.start(unpacked(SECOND, ending), options(SECOND));
+        ReleasedData data = new ReleasedData(SECOND, ending);
+        try (RunningNode node = RunningNode.start(unpacked(data), LevelThreeData.withOptions(READING_OPTIONS));
                 ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
-            assertThat(cluster.all()).containsExactlyElementsOf(contents(SECOND, ending));
+            assertAtNewestLevel(node);
+            assertThat(cluster.all()).containsExactlyElementsOf(data.migratedContents());
             assertThat(new SampleData(cluster, "").work(job -> AcknowledgeType.ACCEPT))
                     .isEqualTo(SampleData.JOBS_LEFT);
-
-            assertThat(node.run("cluster", "upgrade").succeeded().out()).contains("went from feature level 3");
-
             new LevelThreeData(cluster).checkAndContinue();
         }
     }
 
-    /** The stopped node's data is used at its own level, the killed node's after the upgrade. */
-    @ParameterizedTest
-    @ValueSource(strings = {"stopped", "killed"})
-    void queuesExchangesMqttSchemasAndLiveQueriesOfTheThirdReleaseAreThere(String ending) throws Exception {
-        try (RunningNode node = RunningNode.start(unpacked(THIRD, ending), options(THIRD));
-                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
-            assertThat(cluster.all()).containsExactlyElementsOf(contents(THIRD, ending));
-            assertThat(node.data().resolve("node.properties")).content().contains("format=4");
-            if (ending.equals("killed"))
-                assertThat(node.run("cluster", "upgrade").succeeded().out()).contains("went from feature level 4");
+    @Test
+    void queuesExchangesMqttSchemasAndLiveQueriesOfTheThirdReleaseAreThere() throws Exception {
+        ReleasedData data = new ReleasedData(THIRD, "stopped");
+        try (RunningNode node = RunningNode.start(unpacked(data), doors.withOptions(READING_OPTIONS))) {
+            checkThirdRelease(data, node, doors);
+        }
+    }
 
+    /** {@code FeatureLevelTest} and {@code ShardMigrationTest} interrupt the steps after each single write. */
+    @Test
+    void aMigrationContinuesAfterAKillInEachOfItsSteps() throws Exception {
+        ReleasedData data = new ReleasedData(THIRD, "killed");
+        try (RunningNode node = RunningNode.of(1, unpacked(data), doors.withOptions(READING_OPTIONS))) {
+            for (String step : List.of("controller recovered", "of an older release to their shards")) {
+                node.begin();
+                Eventually.holds(step, PATIENCE, () -> node.logTail().contains(step));
+                node.kill9();
+            }
+            checkThirdRelease(data, node.restart(), doors);
+        }
+    }
+
+    @Test
+    void theDataOfTheFourthReleaseKeepsItsLevelUntilTheUpgrade() throws Exception {
+        ReleasedData data = new ReleasedData(FOURTH, "stopped");
+        try (RunningNode node = RunningNode.start(unpacked(data), doors.withOptions(READING_OPTIONS));
+                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            assertThat(cluster.all()).containsExactlyElementsOf(data.migratedContents());
+            assertThat(node.data().resolve("node.properties")).content().contains("format=5");
+
+            assertThat(node.run("cluster", "upgrade").succeeded().out()).contains("went from feature level 5");
+
+            node.run("cluster", "upgrade", "--level=5").refused("cannot be lowered");
             new LevelThreeData(cluster).checkAndContinue();
             new LevelFourData(node, doors, cluster, "").checkAndContinue();
+            new LevelFiveData(node).check();
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
+    /** 0.1.0 had no backups, and {@code BackupTest} restores one of 0.2.0. */
+    @Test
+    void aBackupOfTheThirdReleaseIsRestoredAndMigrated() throws Exception {
+        try (RunningNode node = startEmptyNode();
+                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            restore(THIRD, node, cluster);
+            new LevelFourData(node, doors, cluster, "").checkAllButTheLiveQuery(false);
+            new OldMeanings(node, doors, cluster).checkQueue();
+        }
+    }
+
+    @Test
+    void aBackupOfTheFourthReleaseIsRestored() throws Exception {
+        try (RunningNode node = startEmptyNode();
+                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            restore(FOURTH, node, cluster);
+            new LevelFourData(node, doors, cluster, "").checkRestoredAndContinue();
+            new LevelFiveData(node).check();
+        }
+    }
+
+    @Test
     @Tag("faults")
-    void aReleaseOpensWhatThisBuildHasAddedBeforeTheUpgrade(ReleasedBuild release) throws Exception {
-        Path released = release.home();
-        try (RunningNode node = RunningNode.of(1, unpacked(release, "stopped"), options(release))
+    void theLastReleaseOpensWhatThisBuildHasAddedBeforeTheUpgrade() throws Exception {
+        Path released = LAST.home();
+        try (RunningNode node = RunningNode.of(
+                                1, unpacked(new ReleasedData(LAST, "stopped")), doors.withOptions(READING_OPTIONS))
                         .begin("-Dakkord.journal.forget-interval=100ms", "-Dakkord.snapshot-store.part-bytes=1KiB");
                 ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
             node.awaitReady();
             SampleData added = new SampleData(cluster, "-added");
             added.write();
-            if (release.featureLevel >= 3) added.awaitCompaction();
+            added.awaitCompaction();
             LevelFourData addedAtLevelFour = new LevelFourData(node, doors, cluster, "_added");
-            if (release.featureLevel >= 4) addedAtLevelFour.write();
+            addedAtLevelFour.write();
             List<String> before = cluster.all();
 
             node.stop().builtIn(released).restart();
 
             assertThat(cluster.all()).containsExactlyElementsOf(before);
             assertThat(added.work(job -> AcknowledgeType.ACCEPT)).isEqualTo(SampleData.JOBS_LEFT);
-            if (release.featureLevel >= 4) addedAtLevelFour.checkAndContinue();
+            addedAtLevelFour.checkAndContinue();
         }
     }
 
-    @Test
-    @Tag("faults")
-    void aLiveQueryOfTheThirdReleaseKeepsItsOpenWindowAndItsDivisionUntilItIsAltered() throws Exception {
-        String select =
-                " AS SELECT sum(s / 4) AS n FROM tumble(ticks, s * 1000, interval '40 seconds') GROUP BY window_end";
-        try (RunningNode node = RunningNode.of(
-                                1, folder.resolve("data"), "-Dakkord.sql.niceness=0", "-Dbroker.log.retention.ms=-1")
-                        .builtIn(THIRD.home())
-                        .begin();
-                ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
-            node.awaitReady();
-            tick(node, 5, 50);
-            node.run("sql", "CREATE LIVE QUERY quarters WITH (lateness = '0 s', idle = '1 hour')" + select)
-                    .succeeded();
-            awaitQuarters(cluster, "1");
-
-            node.kill9();
-            node.builtIn(Akkord.home()).restart();
-            node.run("cluster", "upgrade").succeeded();
-            // The window of 50 is open, and 7 is late.
-            tick(node, 7, 70, 90);
-            awaitQuarters(cluster, "1", "29");
-
-            node.run("sql", "ALTER LIVE QUERY quarters" + select).succeeded();
-            tick(node, 130);
-            awaitQuarters(cluster, "1", "29", "22.5");
+    static void checkThirdRelease(ReleasedData data, RunningNode node, LevelFourData.Doors doors) throws Exception {
+        assertAtNewestLevel(node);
+        // This command waits until the node serves MQTT, which changes a setting of MQTT's topic.
+        RunningCluster.await(
+                "MQTT's session", () -> node.run("mqtt", "clients").out().contains("dashboard"), node);
+        try (ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
+            assertThat(cluster.all()).containsExactlyElementsOf(data.migratedContents());
+            new LevelThreeData(cluster).checkAndContinue();
+            LevelFourData.resumeInTodaysDialect(node, "large");
+            new LevelFourData(node, doors, cluster, "").checkAndContinue();
         }
     }
 
-    private static void tick(RunningNode node, int... seconds) {
-        String lines = IntStream.of(seconds)
-                .mapToObj(second -> "{\"s\":" + second + "}\n")
-                .collect(Collectors.joining());
-        node.run(lines.getBytes(UTF_8), "produce", "ticks").succeeded();
+    private static void assertAtNewestLevel(RunningNode node) {
+        assertThat(node.run("cluster", "upgrade").succeeded().out())
+                .contains("at feature level " + FeatureLevel.NEWEST + " already");
+        assertThat(node.data().resolve("node.properties")).content().contains("format=" + FeatureLevel.NEWEST);
     }
 
-    private static void awaitQuarters(ClusterContents cluster, String... sums) {
-        Eventually.holds(
-                "the windows are written",
-                Duration.ofMinutes(2),
-                () -> cluster.values("quarters").size() >= sums.length);
-        assertThat(cluster.values("quarters"))
-                .containsExactlyElementsOf(
-                        Stream.of(sums).map(sum -> "{\"n\":" + sum + "}").toList());
+    private RunningNode startEmptyNode() {
+        return RunningNode.start(folder.resolve("data"), doors.withOptions("-Dbroker.log.retention.ms=-1"));
     }
 
-    static Path resources(ReleasedBuild release) {
-        return Akkord.home().resolve("src/test/resources/released").resolve(release.version);
+    private void restore(ReleasedBuild release, RunningNode node, ClusterContents cluster) throws Exception {
+        ReleasedData backup = new ReleasedData(release, "backup");
+        node.run("restore", unpacked(backup).toString(), "--security", "--replication-factor=1")
+                .succeeded();
+        assertThat(records(cluster.all())).containsExactlyElementsOf(records(backup.contents()));
+        new LevelThreeData(cluster).checkRestoredAndContinue();
     }
 
-    private String[] options(ReleasedBuild release) {
-        return switch (release) {
-            case FIRST -> OPTIONS;
-            case SECOND -> LevelThreeData.withOptions(OPTIONS);
-            case THIRD -> doors.withOptions(OPTIONS);
-        };
+    private static List<String> records(List<String> contents) {
+        return contents.stream().filter(line -> line.startsWith("  @")).toList();
     }
 
-    private static List<String> contents(ReleasedBuild release, String ending) throws IOException {
-        return Files.readAllLines(resources(release).resolve(ending + ".txt"));
-    }
-
-    private Path unpacked(ReleasedBuild release, String ending) throws IOException {
-        Path data = folder.resolve("data");
-        try (ZipInputStream zip =
-                new ZipInputStream(Files.newInputStream(resources(release).resolve(ending + ".zip")))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = data.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                Files.copy(zip, file);
-            }
-        }
-        return data;
+    private Path unpacked(ReleasedData data) throws Exception {
+        return data.unpack(folder.resolve(data.name()));
     }
 }

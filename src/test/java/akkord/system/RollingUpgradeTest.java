@@ -1,5 +1,6 @@
 package akkord.system;
 
+import static akkord.system.ReleasedBuild.LAST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,12 +13,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A cluster of a release becomes one of this build, node by node, while clients of both ports work. */
+/** A cluster of the last release becomes one of this build, node by node, while clients of both ports work. */
 @Tag("faults")
 @Order(Order.DEFAULT + 1)
 class RollingUpgradeTest {
@@ -31,41 +31,29 @@ class RollingUpgradeTest {
 
     private final List<String> read = new ArrayList<>();
     private final MqttFleet fleet = new MqttFleet(3);
-    private boolean hasMqtt;
 
-    /** All releases, or the newest N with {@code -Dakkord.upgrades.releases=N}. Each takes minutes. */
-    static List<ReleasedBuild> releases() {
-        List<ReleasedBuild> all = List.of(ReleasedBuild.values());
-        return all.subList(all.size() - Integer.getInteger("akkord.upgrades.releases", all.size()), all.size());
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void nothingIsLostWhileNodesGoForwardAndOneGoesBack(ReleasedBuild release) throws Exception {
-        Path released = release.home();
-        hasMqtt = release.featureLevel >= 4;
-        boolean atLevelThree = release.featureLevel >= 3;
-        String[] options = atLevelThree ? LevelThreeData.withOptions(NO_DELAY) : new String[] {NO_DELAY};
-        try (RunningCluster cluster = RunningCluster.builtIn(
-                        released, folder, 3, node -> hasMqtt ? fleet.options(node, options) : options);
+    @Test
+    void nothingIsLostWhileNodesGoForwardAndOneGoesBack() throws Exception {
+        Path released = LAST.home();
+        String[] options = LevelThreeData.withOptions(NO_DELAY);
+        try (RunningCluster cluster =
+                        RunningCluster.builtIn(released, folder, 3, node -> fleet.options(node, options));
                 PromisedLoad load = startClients(cluster);
                 ClusterContents contents = new ClusterContents(load.topic.servers())) {
             RunningNode first = cluster.node(1);
             RunningNode second = cluster.node(2);
             contents.create("lines", 3, Map.of());
-            if (atLevelThree) new LevelThreeData(contents).write();
-            else first.run("cluster", "upgrade").refused("newer version");
+            new LevelThreeData(contents).write();
 
             for (RunningNode node : cluster.others()) replace(node, Akkord.home(), load, contents);
-            awaitUpgradable(first, release);
+            awaitUpgradable(first);
             replace(second, released, load, contents);
             first.run("cluster", "upgrade").refused("is not known to node");
             replace(second, Akkord.home(), load, contents);
-            awaitUpgradable(first, release);
+            awaitUpgradable(first);
 
-            if (hasMqtt) fleet.outlives(() -> upgradeWithKafkasTool(first));
-            else upgradeWithKafkasTool(first);
-            if (atLevelThree) new LevelThreeData(contents).checkAndContinue();
+            fleet.outlives(() -> upgradeWithKafkasTool(first));
+            new LevelThreeData(contents).checkAndContinue();
             new BackedUpTransactions(first, contents).areWholeAndInStepWithTheirGroup(folder.resolve("backups"), 1);
             isRefused(
                     RunningNode.of(4, folder.resolve("node-4"), options)
@@ -77,10 +65,10 @@ class RollingUpgradeTest {
         }
     }
 
-    /** The devices come first: under load, cold nodes of 0.3.0 can take longer to create MQTT's topics than a CONNECT waits. */
+    /** The devices come first: under load, cold nodes can take longer to create MQTT's topics than a CONNECT waits. */
     private PromisedLoad startClients(RunningCluster cluster) {
         ReplicatedTopic topic = new ReplicatedTopic(cluster, 3, 3, 2);
-        if (hasMqtt) fleet.subscribe();
+        fleet.subscribe();
         return new PromisedLoad(topic, PAUSE_NANOS);
     }
 
@@ -92,7 +80,7 @@ class RollingUpgradeTest {
         RunningNode other = load.topic.another(node);
         aGroupGoesOn(node, other, contents);
         aGroupGoesOn(other, node, contents);
-        if (hasMqtt) fleet.goesOn();
+        fleet.goesOn();
     }
 
     /** Over gRPC, where nodes pass records on to each other. Beside the released build a change of leader refuses a write. */
@@ -116,12 +104,12 @@ class RollingUpgradeTest {
     }
 
     /** Nodes that registered with a controller of the released build tell the next one what they know. */
-    private static void awaitUpgradable(RunningNode at, ReleasedBuild from) {
+    private static void awaitUpgradable(RunningNode at) {
         RunningCluster.await(
                 "all nodes to know the newest level",
                 () -> at.run("cluster", "upgrade", "--dry-run")
                         .out()
-                        .contains("can go from feature level " + from.featureLevel),
+                        .contains("can go from feature level " + LAST.featureLevel),
                 at);
     }
 
