@@ -4,7 +4,10 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
 import akkord.protocol.grpc.v1.ExchangeAdminMethods;
 import akkord.protocol.grpc.v1.ListAclsRequest;
+import akkord.protocol.grpc.v1.ListMqttRulesRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
+import akkord.protocol.grpc.v1.MqttMethods;
+import akkord.protocol.grpc.v1.MqttRule;
 import akkord.protocol.grpc.v1.QueueAdminMethods;
 import akkord.protocol.grpc.v1.SecurityMethods;
 import akkord.protocol.services.queue.definitions.RabbitDefinitions;
@@ -82,6 +85,7 @@ final class QueueImportCommand extends NodeCommand {
                             wanted.bindings.size()));
             out().println("Would import "
                     + summary(wanted.policies.size(), wanted.users.size(), wanted.permissions.size()));
+            if (!wanted.rules.isEmpty()) out().println("Would import " + summaryOfRules(wanted.rules.size()));
         } else {
             try (AkkordClient client = connection.open()) {
                 create(client, wanted);
@@ -128,7 +132,25 @@ final class QueueImportCommand extends NodeCommand {
                 wanted.permissions,
                 each -> "the permissions of " + each.getName());
         out().println("Imported " + summary(policies, users, permissions));
+        if (!wanted.rules.isEmpty()) createRules(client, wanted);
         if (permissions > 0) warnUnlessEnforced(client);
+    }
+
+    private void createRules(AkkordClient client, RabbitDefinitions wanted) throws InterruptedException {
+        for (MqttRule denial :
+                wanted.keepDenials(client.call(MqttMethods.LIST_RULES, ListMqttRulesRequest.getDefaultInstance())))
+            out().println(QueueText.printable(
+                    "The rule that denies " + denial.getFilter() + " to " + denial.getPrincipal() + " stays."));
+        int rules = send(
+                client,
+                MqttMethods.SET_RULE,
+                wanted.rules,
+                each -> "the rule " + each.getRule().getFilter());
+        out().println("Imported " + summaryOfRules(rules));
+    }
+
+    private static String summaryOfRules(int rules) {
+        return "the topic permissions as " + Quantities.count(rules, "rule") + " of the space.";
     }
 
     private void warnUnlessEnforced(AkkordClient client) throws InterruptedException {

@@ -8,7 +8,9 @@ import akkord.protocol.grpc.v1.BindingEnd;
 import akkord.protocol.grpc.v1.CreateQueueRequest;
 import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
 import akkord.protocol.grpc.v1.ExchangeAdmin;
+import akkord.protocol.grpc.v1.ListMqttRulesRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
+import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.queue.QueueName;
@@ -64,6 +66,11 @@ final class DefinitionImport {
         send(wanted.bindings, exchanges::bind);
         send(wanted.users, security::alterAccount);
         send(wanted.permissions, security::alterAccount);
+        if (!wanted.rules.isEmpty()) {
+            Mqtt space = call.client.service(Mqtt.class);
+            wanted.keepDenials(await(space.listRules(ListMqttRulesRequest.getDefaultInstance())));
+            send(wanted.rules, space::setRule);
+        }
         return Reply.DONE;
     }
 

@@ -14,8 +14,11 @@ import akkord.protocol.grpc.v1.BindingDefinition;
 import akkord.protocol.grpc.v1.BindingEnd;
 import akkord.protocol.grpc.v1.CreateExchangeRequest;
 import akkord.protocol.grpc.v1.CreateQueueRequest;
+import akkord.protocol.grpc.v1.ListMqttRulesResponse;
 import akkord.protocol.grpc.v1.ListUsersResponse;
+import akkord.protocol.grpc.v1.MqttRule;
 import akkord.protocol.grpc.v1.PolicyDefinition;
+import akkord.protocol.grpc.v1.SetMqttRuleRequest;
 import akkord.protocol.grpc.v1.UserSummary;
 import akkord.protocol.policy.PolicyKey;
 import akkord.protocol.queue.QueueConfig;
@@ -61,6 +64,9 @@ public final class RabbitDefinitions {
     public final List<AlterAccountRequest> users = new ArrayList<>();
     public final List<AlterAccountRequest> permissions = new ArrayList<>();
 
+    /** The rules of the space that stand for topic permissions. */
+    public final List<SetMqttRuleRequest> rules = new ArrayList<>();
+
     /** The parts without which the broker behaves differently. */
     public final List<String> leftOut = new ArrayList<>();
 
@@ -69,6 +75,9 @@ public final class RabbitDefinitions {
 
     private final JsonNode file;
     private final String defaultHost;
+
+    /** The entries of topic permissions, by user and virtual host. */
+    private final Map<List<String>, List<JsonNode>> topicPermissions = new HashMap<>();
 
     /** The exchanges and queues that have no request, by virtual host, kind and name, with the list that names them. */
     private final Map<List<String>, List<String>> skipped = new HashMap<>();
@@ -89,13 +98,12 @@ public final class RabbitDefinitions {
         read("queues", "queue", this::addQueue);
         read("bindings", "the binding of exchange", this::addBinding);
         read("users", "user", this::addUser);
-        read(
-                "permissions",
-                "the permissions of",
-                entry -> permissions.add(RabbitJson.permission(host(entry), text(entry, "user"), entry)));
-        read("topic_permissions", "the topic permissions of", entry -> {
-            throw invalid("permissions do not cover routing keys");
-        });
+        read("topic_permissions", "the topic permissions of", entry -> topicPermissions
+                .computeIfAbsent(
+                        List.of(text(entry, "user"), entry.path("vhost").asText(defaultHost)),
+                        first -> new ArrayList<>())
+                .add(entry));
+        read("permissions", "the permissions of", this::addPermission);
         hosts.remove(QueueName.DEFAULT_HOST);
     }
 
@@ -112,6 +120,16 @@ public final class RabbitDefinitions {
                 .map(AlterAccountRequest::getName)
                 .filter(withPassword::contains)
                 .toList();
+    }
+
+    /** Drops the rules that would replace a rule that denies, and returns those that deny. */
+    public List<MqttRule> keepDenials(ListMqttRulesResponse existing) {
+        List<MqttRule> kept = new ArrayList<>();
+        for (MqttRule denial : existing.getRulesList())
+            if (denial.getDeny()
+                    && rules.removeIf(wanted -> wanted.getRule().getPrincipal().equals(denial.getPrincipal())
+                            && wanted.getRule().getFilter().equals(denial.getFilter()))) kept.add(denial);
+        return kept;
     }
 
     private void read(String section, String kind, Consumer<JsonNode> add) {
@@ -240,6 +258,28 @@ public final class RabbitDefinitions {
         if (!entry.path("limits").isEmpty())
             leftOut.add("the limits of user " + user.getName() + ": see `akkord quota`");
         users.add(user);
+    }
+
+    /** A malformed topic permission leaves the user's whole permission in that virtual host out, which would otherwise be too wide. */
+    private void addPermission(JsonNode entry) {
+        String user = text(entry, "user");
+        AlterAccountRequest request = RabbitJson.permission(host(entry), user, entry);
+        TopicPermissions restricted = new TopicPermissions(
+                user,
+                request.getGranted(0),
+                why -> leftOut.add("the topic permissions of " + label(entry) + ": " + why));
+        try {
+            topicPermissions.getOrDefault(List.of(user, host(entry)), List.of()).forEach(restricted::add);
+            permissions.add(
+                    request.toBuilder().setGranted(0, restricted.narrowed()).build());
+        } catch (RefusedException malformed) {
+            throw invalid("its topic permissions cannot be applied: "
+                    + malformed.refusal().message());
+        }
+        restricted
+                .rules()
+                .forEach(rule ->
+                        rules.add(SetMqttRuleRequest.newBuilder().setRule(rule).build()));
     }
 
     /** Also notes that the virtual host must exist. */
