@@ -6,6 +6,7 @@ import akkord.actors.controller.ControllerEvent.ConfigsChanged;
 import akkord.protocol.balance.BalanceSettings;
 import akkord.protocol.config.BrokerBalanceKeys;
 import akkord.protocol.config.BrokerConfigSchema;
+import akkord.protocol.config.GroupConfig;
 import akkord.protocol.config.GroupConfigSchema;
 import akkord.protocol.config.RestoreSteps;
 import akkord.protocol.config.TieredTopics;
@@ -19,6 +20,7 @@ import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.group.GroupName;
 import akkord.protocol.memory.core.HeapSize;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import java.util.ArrayList;
@@ -157,6 +159,8 @@ final class AlterConfigsHandler implements CommandHandler<AlterConfigs, TopicRes
             Map<String, String> present = state.groupConfig().getOrDefault(group, Map.of());
             Map<String, String> settings = groupEdit.apply(present, change);
             refuseIfInvalid(GroupConfigSchema.validate(settings, rules.settings()));
+            if (settings.containsKey(GroupConfig.OWNER))
+                refuseIfInvalid(Feature.OWNERS.refusalAt(state.featureLevel()));
             if (settings.equals(present)) return;
             int max = rules.limits().groupsWithSettingsMax();
             if (present.isEmpty() && state.groupConfig().size() + newGroups++ >= max)

@@ -14,6 +14,9 @@ public record GroupConfig(Map<String, String> own, BrokerSettings node) {
     public static final String ORDER_BY = "akkord.share.order.by";
     public static final String AT_DELIVERY_LIMIT = "akkord.share.order.at.delivery.limit";
 
+    /** The principal whose durable subscription the group is. */
+    public static final String OWNER = "akkord.owner";
+
     public OrderBy orderBy() {
         return own.containsKey(ORDER_BY) ? new OrderBy(text(ORDER_BY)) : OrderBy.NONE;
     }

@@ -82,6 +82,9 @@ final class GroupConfigKeys {
             key("akkord.share.delay.enable", BOOLEAN, "false", """
                     Whether a share group withholds a record until the time in its header `akkord-delay-ms` or \
                     `akkord-deliver-at`. Akkord's own.""").inEffect(),
+            key(GroupConfig.OWNER, STRING, "", """
+                    The user whose durable STOMP subscription the group is, as in `User:alice`. Other users need an ACL \
+                    with the group's full name. Akkord's own.""").inEffect(),
             key("akkord.share.retry.ms", INT, "0", """
                     Milliseconds before a share group delivers a record again after its first failed delivery; doubled \
                     after each further one. 0 is no pause. Akkord's own.""").atLeast(0).inEffect(),

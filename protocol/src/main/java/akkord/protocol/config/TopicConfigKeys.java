@@ -25,6 +25,9 @@ final class TopicConfigKeys {
             key("akkord.queue", STRING, null, """
                     Makes the topic a durable work queue, and holds the queue's name and options, as in \
                     `name=orders&ttl-ms=60000`. Change it with `akkord queue alter`. Akkord's own.""").inEffect(),
+            key("akkord.stream", STRING, null, """
+                    Makes the topic a stream of a virtual host, whose permissions then cover it. Holds the stream's \
+                    name, as in `events` or `vhost:shop:events`. Akkord's own.""").inEffect(),
             key(RoutingSettings.BY, STRING, "key", """
                     What chooses the partition of a record that names none: `key`, `round-robin`, `header:NAME`, or \
                     `json:POINTER` for a field of the value. Kafka's clients choose for themselves. Akkord's own.""").inEffect(),

@@ -9,6 +9,7 @@ import java.util.Optional;
  * level that was released never gains a feature: a new one takes the next level.
  */
 public enum Feature {
+    OWNERS(6, "the owners of subscriptions, the virtual hosts of streams, and the authors of policies"),
     JOURNAL_CLEANUP(2, "forgetting deleted groups in the journal"),
     LARGE_METADATA(2, "metadata larger than one message between nodes"),
     TRANSACTIONS(2, "transactions"),

@@ -2,8 +2,10 @@ package akkord.protocol.policy;
 
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options for the queues or exchanges of a virtual host whose names match a pattern.
@@ -11,6 +13,7 @@ import java.util.TreeMap;
  * @param operator whether it is an operator policy, which applies on top of an ordinary one
  * @param applyTo one of {@link Target#APPLY_TO}
  * @param definition the values of {@link PolicyKey}s; in a change, none means that the policy is deleted
+ * @param author the policymaker who has set it, whose policy leaves the queues of other users alone; null for an administrator
  */
 public record HostPolicy(
         String host,
@@ -19,8 +22,25 @@ public record HostPolicy(
         String pattern,
         String applyTo,
         int priority,
-        Map<String, String> definition) {
+        Map<String, String> definition,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String author) {
     static final int NAME_BYTES_MAX = 255;
+
+    /** An administrator's policy. */
+    public HostPolicy(
+            String host,
+            String name,
+            boolean operator,
+            String pattern,
+            String applyTo,
+            int priority,
+            Map<String, String> definition) {
+        this(host, name, operator, pattern, applyTo, priority, definition, null);
+    }
+
+    public HostPolicy by(@Nullable String principal) {
+        return new HostPolicy(host, name, operator, pattern, applyTo, priority, definition, principal);
+    }
 
     /** Returns the change that deletes this policy. */
     public HostPolicy deletion() {
@@ -52,10 +72,11 @@ public record HostPolicy(
                         * (host.length()
                                 + name.length()
                                 + pattern.length()
+                                + (author == null ? 0 : author.length())
                                 + definition.toString().length());
     }
 
-    boolean appliesTo(Target target, String targetName) {
+    public boolean appliesTo(Target target, String targetName) {
         return target.isCoveredBy(applyTo)
                 && NameRegex.finds(pattern, targetName)
                 && definition.keySet().stream()

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -53,13 +54,21 @@ public record Policies(Map<String, List<HostPolicy>> byHost) {
 
     /** Finds the matching policy and operator policy of the highest priority. The default exchange has none. */
     public Match match(String host, Target target, String name) {
-        return new Match(first(host, target, name, false), first(host, target, name, true));
+        return match(host, target, name, author -> false);
     }
 
-    private Optional<HostPolicy> first(String host, Target target, String name, boolean operator) {
+    /** @param isClosedTo whether the policies of this {@link HostPolicy#author} do not apply */
+    public Match match(String host, Target target, String name, Predicate<String> isClosedTo) {
+        return new Match(first(host, target, name, false, isClosedTo), first(host, target, name, true, isClosedTo));
+    }
+
+    private Optional<HostPolicy> first(
+            String host, Target target, String name, boolean operator, Predicate<String> isClosedTo) {
         for (HostPolicy policy : of(host))
-            if (policy.operator() == operator && !name.isEmpty() && policy.appliesTo(target, name))
-                return Optional.of(policy);
+            if (policy.operator() == operator
+                    && !name.isEmpty()
+                    && policy.appliesTo(target, name)
+                    && (policy.author() == null || !isClosedTo.test(policy.author()))) return Optional.of(policy);
         return Optional.empty();
     }
 

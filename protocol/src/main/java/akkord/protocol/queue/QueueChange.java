@@ -46,8 +46,7 @@ public record QueueChange(Map<String, String> set, List<String> reset) {
                 throw invalid(
                         name + " cannot change, because it has ordered the queue's messages: create another queue");
             if (set.containsKey(name) && reset.contains(name)) throw invalid(name + " is both set and reset");
-            if (DEAD_LETTERS.contains(name) && before.arguments().containsKey(QueueConfig.HOST_ARGUMENT))
-                throw invalid("the dead letters of this server-named queue can only be changed by a policy");
+
             values.keySet().removeAll(DEAD_LETTERS.contains(name) ? DEAD_LETTERS : Set.of(name));
         }
         values.putAll(set);
@@ -59,11 +58,20 @@ public record QueueChange(Map<String, String> set, List<String> reset) {
                         before.arguments().getOrDefault(FIRST_DECLARED, HeaderTypes.encode(values(before))));
     }
 
-    /** Returns whether one change leads from a definition to the other. */
+    /** Returns the options of a queue that had no owner, after a user has become its owner. */
+    public static QueueOptions withOwner(QueueOptions before, String principal) {
+        return before.withArgument(QueueConfig.OWNER_ARGUMENT, principal)
+                .withArgument(REVISION, Long.toString(revision(before) + 1));
+    }
+
+    /** Returns whether one change leads from a definition to the other. A queue can gain an owner, but never change it. */
     public static boolean leads(QueueConfig from, QueueConfig to) {
+        QueueOptions before = from.options()
+                .withArgument(
+                        QueueConfig.OWNER_ARGUMENT, from.owner().or(to::owner).orElse(null));
         return from.name().equals(to.name())
-                && revision(to.options()) == revision(from.options()) + 1
-                && fixedPart(from.options()).equals(fixedPart(to.options()));
+                && revision(to.options()) == revision(before) + 1
+                && fixedPart(before).equals(fixedPart(to.options()));
     }
 
     public static long revision(QueueOptions options) {

@@ -7,6 +7,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.order.OrderBy;
 import akkord.protocol.security.Operation;
+import akkord.protocol.security.QueueOwners;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import com.google.common.collect.Interner;
@@ -33,8 +34,11 @@ public record QueueConfig(String name, QueueOptions options) {
             "akkord.topic.retention.bytes", "-1",
             "message.timestamp.type", "LogAppendTime");
 
-    /** The argument that names the virtual host of a queue with a generated name. */
+    /** The argument in which a node keeps the virtual host of a temporary queue with a generated name. */
     public static final String HOST_ARGUMENT = "vhost";
+
+    /** The argument with the principal to whom a subscription's queue belongs. */
+    public static final String OWNER_ARGUMENT = "owner";
 
     private static final int TEXT_CHARS_MAX = 8_192;
 
@@ -71,6 +75,10 @@ public record QueueConfig(String name, QueueOptions options) {
     public static Optional<Refusal> refusalOfRights(Map<String, String> topicConfig, Rights rights) {
         QueueConfig queue = of(topicConfig).orElse(null);
         if (queue == null) return Optional.empty();
+        // The settings can name any owner, and the rules of the space are not known here.
+        if ((QueueOwners.isSubscription(queue.name) || queue.sendsDeadLettersToSpace())
+                && !rights.authorize(Operation.ALTER, Resource.CLUSTER))
+            return Optional.of(Rights.refusal(Operation.ALTER, Resource.CLUSTER));
         Resource own = QueueName.resource(queue.name);
         if (own.hostedName() != null
                 && !rights.allows(Operation.CREATE, Resource.CLUSTER)
@@ -79,6 +87,10 @@ public record QueueConfig(String name, QueueOptions options) {
         return queue.deadLetterResource()
                 .filter(target -> !rights.authorize(Operation.WRITE, target))
                 .map(target -> Rights.refusal(Operation.WRITE, target));
+    }
+
+    private boolean sendsDeadLettersToSpace() {
+        return "amq.topic".equals(options.deadLetterExchange()) && host().equals(QueueName.DEFAULT_HOST);
     }
 
     /** The queue or exchange on which the queue's creator needs WRITE, because dead letters will go there. */
@@ -103,7 +115,21 @@ public record QueueConfig(String name, QueueOptions options) {
 
     /** The queue's virtual host. */
     public String host() {
-        return options.arguments().getOrDefault(HOST_ARGUMENT, QueueName.host(name));
+        return options.kind() != QueueOptions.Kind.DURABLE && name.startsWith("amq.gen-")
+                ? options.arguments().getOrDefault(HOST_ARGUMENT, QueueName.DEFAULT_HOST)
+                : QueueName.host(name);
+    }
+
+    /** The user whose subscription this queue is. Empty if it was created without an authorizer, below feature level 6, or by an import. */
+    public Optional<String> owner() {
+        return Optional.ofNullable(options.arguments().get(OWNER_ARGUMENT));
+    }
+
+    /** Whether the queue is another user's, or the node's own. */
+    public boolean isClosedTo(String principal) {
+        return QueueName.isPrivate(name)
+                ? !owner().equals(Optional.of(principal))
+                : QueueOwners.isAnothers(name, principal);
     }
 
     /** Why a topic with these settings cannot exist: INVALID_CONFIG. Empty for a topic that is no queue. */

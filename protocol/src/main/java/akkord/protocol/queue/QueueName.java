@@ -6,12 +6,14 @@ import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
+import akkord.protocol.security.QueueOwners;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.ResourceType;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The rules for queue names, and the names of the topics that store durable queues. */
 public final class QueueName {
@@ -23,6 +25,12 @@ public final class QueueName {
 
     /** The queue of each virtual host in which the messages of its delayed exchanges wait. */
     public static final String DELAYED = "amq.delayed";
+
+    /** Begins the names of the queues of MQTT's shared subscriptions. */
+    private static final String MQTT_SHARE_PREFIX = "mqtt:$share/";
+
+    /** The form of the topics that store the queues and streams of other virtual hosts than the default one. */
+    static final Pattern HOSTED_TOPIC = Pattern.compile("vhost-(.+)-[0-9a-f]{24}");
 
     private static final String RESERVED_PREFIX = "amq.";
     private static final int HOST_BYTES_MAX = 100;
@@ -49,7 +57,7 @@ public final class QueueName {
     }
 
     /**
-     * Refuses a name that a client has chosen for a new queue, if it has the prefix of the names that the node generates.
+     * Refuses a name that a client has chosen for a new queue, if it has the form of a name that the node generates.
      *
      * @throws RefusedException TOPIC_AUTHORIZATION_FAILED
      */
@@ -58,6 +66,10 @@ public final class QueueName {
             throw new RefusedException(
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                     "the queue's name '" + name + "' has the reserved prefix '" + RESERVED_PREFIX + "'");
+        if (HOSTED_TOPIC.matcher(name).matches())
+            throw new RefusedException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                    "the name '" + name + "' has the form of a topic of another virtual host");
     }
 
     /** Why {@code host} is no name of a virtual host: INVALID_TOPIC_EXCEPTION. */
@@ -89,6 +101,11 @@ public final class QueueName {
         return local(name).equals(DELAYED);
     }
 
+    /** Whether the queue takes messages only from its own bindings or from the node: that of a subscription, or of delayed messages. */
+    public static boolean isPrivate(String name) {
+        return holdsDelayed(name) || name.startsWith(MQTT_SHARE_PREFIX) || QueueOwners.isSubscription(name);
+    }
+
     /** The virtual host in a result of {@link #in}. */
     public static String host(String name) {
         int end = name.startsWith(HOST_PREFIX) ? name.indexOf(HOST_END, HOST_PREFIX.length()) : -1;
@@ -111,25 +128,29 @@ public final class QueueName {
 
     /** The resource by which ACLs know a queue or exchange. */
     public static Resource resource(String name) {
-        return streamResource(name).permittedAs(host(name), local(name));
-    }
-
-    /** The resource of a stream. RabbitMQ's permissions do not cover it, because {@code .*} would open every plain topic. */
-    public static Resource streamResource(String name) {
-        return new Resource(ResourceType.TOPIC, topic(name), hasHost(name) ? name : null);
+        return new Resource(
+                ResourceType.TOPIC,
+                topic(name),
+                hasHost(name) ? name : null,
+                new Resource.InHost(host(name), local(name)),
+                holdsDelayed(name) ? Resource.NO_USER : null);
     }
 
     /** The resource of a queue that is reached through the default exchange. ACLs name the queue, and RabbitMQ's permissions the exchange. */
     public static Resource behindDefaultExchange(String host, String queue) {
-        if (holdsDelayed(queue)) return resource(queue);
+
         return resource(queue).permittedAs(host, ofExchange(DEFAULT_HOST, ""));
     }
 
     /** The name with '-' for each illegal character, and a hash of the whole name. Keeps the prefix, for prefixed ACLs. */
     public static String mapped(String name) {
-        String legal = name.replaceAll("[^a-zA-Z0-9._-]", "-").replaceFirst("^__", "--");
+        String legal = legal(name);
         return legal.substring(0, Math.min(legal.length(), PREFIX_CHARS_MAX)) + "-"
                 + HexFormat.of().formatHex(sha256(name), 0, HASH_BYTES);
+    }
+
+    static String legal(String name) {
+        return name.replaceAll("[^a-zA-Z0-9._-]", "-").replaceFirst("^__", "--");
     }
 
     private static byte[] sha256(String name) {

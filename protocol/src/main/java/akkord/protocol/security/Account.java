@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a user that come from RabbitMQ's model. Tags and permissions add rights on queues, exchanges and the cluster to those of the
- * ACLs, and none on plain topics or groups.
+ * The parts of a user that come from RabbitMQ's model. Tags and permissions add rights on queues, streams, exchanges and the cluster to those of
+ * the ACLs, and none on plain topics or groups.
  *
  * @param permissions by virtual host
  */
@@ -50,6 +50,7 @@ public record Account(PasswordHash hash, List<String> tags, Map<String, Permissi
         if (isCluster ? operation != Operation.DESCRIBE && operation != Operation.ALTER : place == null) return false;
         if (tags.contains(ADMINISTRATOR) || (operation == Operation.DESCRIBE && tags.contains(MONITORING))) return true;
         if (place == null || resource.name().startsWith(TopicName.MQTT_SHARE_PREFIX)) return false;
+        if (resource.owner() != null && !resource.owner().equals(principal)) return false;
         if (isCluster)
             return (operation == Operation.DESCRIBE || tags.contains(POLICYMAKER))
                     && permissions.containsKey(place.host());
@@ -58,10 +59,8 @@ public record Account(PasswordHash hash, List<String> tags, Map<String, Permissi
         return permits(operation, place);
     }
 
-    /** The name of a server-named temporary queue does not show its virtual host, so the permissions of all hosts count for it. */
     private boolean permits(Operation operation, Resource.InHost place) {
-        if (QueueOwners.isTemporary(place.name()))
-            return permissions.values().stream().anyMatch(permission -> permission.allows(operation, place.name()));
+
         Permission permission = permissions.get(place.host());
         return permission != null && permission.allows(operation, place.name());
     }

@@ -3,7 +3,6 @@ package akkord.protocol.security;
 import akkord.protocol.config.TopicName;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,11 +92,16 @@ public record AclSubject(
                         || resource.name().startsWith(TopicName.MQTT_SHARE_PREFIX));
     }
 
-    /** Another user's server-named queue is open only for replies. Those who may reply, or monitor the cluster, may also see it. */
+    /**
+     * Another user's subscription is closed, and its server-named queue is open only for replies. Those who monitor the cluster may see both,
+     * and those who may reply to a queue may see it.
+     */
     private boolean isPrivate(Operation operation, Resource resource, Acls acls) {
+        if (resource.owner() != null)
+            return !resource.owner().equals(principal)
+                    && !(operation == Operation.DESCRIBE && may(Operation.DESCRIBE, Resource.CLUSTER, acls));
         if (resource.type() != ResourceType.TOPIC || operation == Operation.WRITE) return false;
-        if (!QueueOwners.isAnothers(Objects.requireNonNullElse(resource.hostedName(), resource.name()), principal))
-            return false;
+        if (!QueueOwners.isAnothers(resource.fullName(), principal)) return false;
         return operation != Operation.DESCRIBE
                 || !(may(Operation.WRITE, resource, acls) || may(Operation.DESCRIBE, Resource.CLUSTER, acls));
     }

@@ -8,12 +8,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hostedName {@code vhost:HOST:NAME} for a queue or exchange outside the default virtual host. ACLs may use either name
  * @param inHost the name by which an {@link Account} knows the resource; null if its permissions do not cover it
+ * @param owner the principal to whom a subscription belongs, or {@link #NO_USER}; null if the resource is not private, or not looked up yet
  */
 public record Resource(
         ResourceType type,
         String name,
         @Nullable String hostedName,
-        @Nullable InHost inHost) {
+        @Nullable InHost inHost,
+        @Nullable String owner) {
+
+    /** The owner of a private resource that belongs to no user, such as a queue that the node keeps for itself. */
+    public static final String NO_USER = "";
+
     /** A name in a virtual host. */
     public record InHost(String host, String name) {}
 
@@ -30,12 +36,21 @@ public record Resource(
     }
 
     public Resource(ResourceType type, String name, @Nullable String hostedName) {
-        this(type, name, hostedName, null);
+        this(type, name, hostedName, null, null);
     }
 
     /** Returns the same resource for ACLs, under another name for the permissions of an {@link Account}. */
     public Resource permittedAs(String host, String local) {
-        return new Resource(type, name, hostedName, new InHost(host, local));
+        return new Resource(type, name, hostedName, new InHost(host, local), owner);
+    }
+
+    public Resource ownedBy(@Nullable String principal) {
+        return new Resource(type, name, hostedName, inHost, principal);
+    }
+
+    /** Returns the name with its virtual host, if it has one. */
+    public String fullName() {
+        return hostedName == null ? name : hostedName;
     }
 
     /** Returns the resource of a virtual host's policies. For ACLs it is the cluster. */
@@ -74,7 +89,7 @@ public record Resource(
     @Override
     public String toString() {
         if (type == ResourceType.CLUSTER) return "the cluster";
-        String shown = hostedName == null ? name : hostedName;
+        String shown = fullName();
         return type.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " "
                 + shown.substring(0, Math.min(shown.length(), SHOWN_CHARS_MAX));
     }

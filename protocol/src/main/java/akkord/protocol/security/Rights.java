@@ -85,6 +85,9 @@ public interface Rights {
     static Refusal refusal(Operation operation, Resource resource) {
         return new Refusal(
                 resource.type().error(),
-                "not authorized: this needs an ACL that allows " + operation + " on " + resource);
+                "not authorized: this needs an ACL that allows " + operation + " on " + resource
+                        + (QueueOwners.isSubscription(resource.fullName())
+                                ? ", with its full name if the subscription is another user's"
+                                : ""));
     }
 }

@@ -30,10 +30,13 @@ class AccountTest {
     @Test
     void anotherUsersServerNamedQueueTakesOnlyReplies() {
         Account account = new Account(PasswordHash.NONE, List.of(), Map.of("shop", ALL));
-        Resource queue = QueueName.resource(QueueOwners.owned("amq.gen-1-" + "a".repeat(24), "User:owner"));
+        String name = QueueOwners.owned("amq.gen-1-" + "a".repeat(24), "User:owner");
+        Resource queue = QueueName.resource(QueueName.in("shop", name));
         assertThat(account.grants("User:owner", Operation.READ, queue)).isTrue();
         assertThat(account.grants("User:app", Operation.WRITE, queue)).isTrue();
         assertThat(account.grants("User:app", Operation.READ, queue)).isFalse();
+        assertThat(account.grants("User:app", Operation.WRITE, QueueName.resource(QueueName.in("other", name))))
+                .isFalse();
     }
 
     @Test

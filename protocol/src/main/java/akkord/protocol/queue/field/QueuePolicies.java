@@ -24,7 +24,8 @@ public final class QueuePolicies {
         return policies.match(
                 queue.host(),
                 queue.options().isQuorum() ? Target.QUORUM_QUEUES : Target.CLASSIC_QUEUES,
-                QueueName.local(queue.name()));
+                QueueName.local(queue.name()),
+                queue::isClosedTo);
     }
 
     /** Returns the options in effect. Of two limits the lower one counts. Otherwise the queue's own option does, except for a quorum queue's overflow. */

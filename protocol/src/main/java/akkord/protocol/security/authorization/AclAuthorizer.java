@@ -6,8 +6,7 @@ import akkord.protocol.config.TopicName;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
-import akkord.protocol.queue.QueueConfig;
-import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.Ownership;
 import akkord.protocol.security.Account;
 import akkord.protocol.security.AclDecision;
 import akkord.protocol.security.AclSubject;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Decides by super users and the ACLs in this node's newest image. Keeps no state of its own. */
@@ -40,20 +40,23 @@ public final class AclAuthorizer implements Authorizer {
     private final Supplier<Acls> acls;
     private final Supplier<Map<String, User>> users;
     private final Function<String, Optional<TopicImage>> topics;
+    private final UnaryOperator<Resource> ownership;
 
     public AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls) {
         this(settings, acls, name -> Optional.empty());
     }
 
     AclAuthorizer(BrokerSettings settings, Supplier<Acls> acls, Function<String, Optional<TopicImage>> topics) {
-        this(settings, acls, topics, Map::of);
+        this(settings, acls, topics, Map::of, UnaryOperator.identity());
     }
 
     private AclAuthorizer(
             BrokerSettings settings,
             Supplier<Acls> acls,
             Function<String, Optional<TopicImage>> topics,
-            Supplier<Map<String, User>> users) {
+            Supplier<Map<String, User>> users,
+            UnaryOperator<Resource> ownership) {
+        this.ownership = ownership;
         this.users = users;
         this.topics = topics;
         this.superUsers = Set.copyOf(AllowedValues.Principals.of(text(settings, "super.users")));
@@ -69,14 +72,16 @@ public final class AclAuthorizer implements Authorizer {
                         settings,
                         () -> metadata.image().security().acls(),
                         name -> metadata.image().topic(name),
-                        () -> metadata.image().security().users())
+                        () -> metadata.image().security().users(),
+                        resource -> Ownership.resolve(resource, metadata.image()))
                 : NONE;
     }
 
     /** As {@link #of(BrokerSettings, MetadataCache)}, for an image that need not be the current one. It knows no virtual host's queues. */
     public static Authorizer of(BrokerSettings settings, SecurityImage image) {
         return isEnabledBy(settings)
-                ? new AclAuthorizer(settings, image::acls, name -> Optional.empty(), image::users)
+                ? new AclAuthorizer(
+                        settings, image::acls, name -> Optional.empty(), image::users, UnaryOperator.identity())
                 : NONE;
     }
 
@@ -103,7 +108,7 @@ public final class AclAuthorizer implements Authorizer {
 
     @Override
     public AclDecision explain(Caller caller, Operation operation, Resource resource) {
-        return new CallerRights(caller, "").decide(operation, resource, acls.get());
+        return new CallerRights(caller, "").decide(operation, ownership.apply(resource), acls.get());
     }
 
     /** Whether a user created a topic of that name before the name was reserved. */
@@ -111,18 +116,6 @@ public final class AclAuthorizer implements Authorizer {
         return topics.apply(TopicName.LIVE_QUERIES)
                 .filter(topic -> !topic.internal())
                 .isPresent();
-    }
-
-    /** The topic of a virtual host's durable queue has the rights of that queue, whichever door names it. */
-    private Resource withHost(Resource resource) {
-        if (resource.type() != ResourceType.TOPIC
-                || resource.hostedName() != null
-                || !resource.name().startsWith("vhost-")) return resource;
-        return topics.apply(resource.name())
-                .flatMap(QueueConfig::of)
-                .filter(queue -> QueueName.hasHost(queue.name()))
-                .map(queue -> QueueName.resource(queue.name()))
-                .orElse(resource);
     }
 
     private record Verdict(Acls acls, Operation operation, Resource resource, boolean allowed) {
@@ -160,7 +153,7 @@ public final class AclAuthorizer implements Authorizer {
 
         @Override
         public boolean allows(Operation operation, Resource resource) {
-            return decide(operation, resource, acls.get()).allowed();
+            return decide(operation, ownership.apply(resource), acls.get()).allowed();
         }
 
         AclDecision decide(Operation operation, Resource resource, Acls now) {
@@ -168,7 +161,7 @@ public final class AclAuthorizer implements Authorizer {
             if (isGrantedByAccount(operation, resource)) return AclDecision.BY_ACCOUNT;
             return resource.name().equals(TopicName.LIVE_QUERIES) && hasOwnLiveQueriesTopic()
                     ? subject.decideByAcls(operation, resource, now)
-                    : subject.decide(operation, withHost(resource), now);
+                    : subject.decide(operation, resource, now);
         }
 
         private boolean isGrantedByAccount(Operation operation, Resource resource) {
@@ -186,7 +179,7 @@ public final class AclAuthorizer implements Authorizer {
 
         @Override
         public boolean denies(Operation operation, Resource resource) {
-            return !isSuper(acls.get()) && subject.isDenied(operation, withHost(resource), acls.get());
+            return !isSuper(acls.get()) && subject.isDenied(operation, ownership.apply(resource), acls.get());
         }
 
         @Override
@@ -200,7 +193,8 @@ public final class AclAuthorizer implements Authorizer {
         }
 
         @Override
-        public boolean authorize(Operation operation, Resource resource) {
+        public boolean authorize(Operation operation, Resource named) {
+            Resource resource = ownership.apply(named);
             Acls now = acls.get();
             Verdict known = latest;
             if (known != null && known.answers(now, operation, resource)) return known.allowed();

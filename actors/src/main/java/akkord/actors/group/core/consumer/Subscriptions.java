@@ -4,6 +4,7 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.Ownership;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import java.util.Collection;
@@ -31,7 +32,8 @@ public final class Subscriptions {
         Set<String> topics = new TreeSet<>(member.topics());
         if (member.regex().isEmpty()) return topics;
         Rights rights = Rights.of(member.subject(), image.security().acls());
-        for (String topic : matching(member.regex(), image)) if (rights.sees(Resource.topic(topic))) topics.add(topic);
+        for (String topic : matching(member.regex(), image))
+            if (rights.sees(Ownership.resolve(Resource.topic(topic), image))) topics.add(topic);
         return topics;
     }
 

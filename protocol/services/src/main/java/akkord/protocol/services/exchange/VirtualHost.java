@@ -21,6 +21,9 @@ public interface VirtualHost extends AutoCloseable {
 
     String name();
 
+    /** Whether the cluster has no other virtual host. */
+    boolean isOnlyHost();
+
     /** Names one of the {@link #queues} for the list of clients. */
     default ClientReport.Origin origin(String queue) {
         return ClientReport.Origin.queue(QueueName.in(name(), queue));
@@ -35,6 +38,8 @@ public interface VirtualHost extends AutoCloseable {
     Exchanges exchanges();
 
     Streams streams();
+
+    SubscriptionOwners owners();
 
     /** Whether the exchange is the publish/subscribe space that MQTT shares. */
     boolean isSpace(String exchange);

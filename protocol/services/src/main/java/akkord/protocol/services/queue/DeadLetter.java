@@ -24,7 +24,7 @@ public final class DeadLetter {
     /**
      * A letter for an exchange has that exchange in its header, and the routing key as its key.
      *
-     * @return empty if the letter would circle forever through the dead-letter queue, and must be discarded
+     * @return empty if the letter would circle forever through the dead-letter queue, or reach a private queue unchecked, and must be discarded
      */
     public static Optional<QueueMessage> of(QueueInfo from, QueueMessage message, DeathReason reason, long nowMillis) {
         QueueOptions options = from.options();
@@ -39,6 +39,11 @@ public final class DeadLetter {
                     : Optional.of(new QueueMessage(message.key(), message.body(), headers));
         headers.add(MessageHeaders.of(MessageHeaders.EXCHANGE, exchange));
         String newKey = options.deadLetterKey();
+        // The publisher has chosen these keys, and nobody has checked its right to the queues that they name.
+        if (exchange.isEmpty()
+                && newKey == null
+                && keys.stream().anyMatch(key -> !key.equals(queue) && QueueName.isPrivate(key)))
+            return Optional.empty();
         if (newKey != null)
             headers.removeIf(header -> header.name().toStringUtf8().equals(COPY_KEYS));
         ByteString key = newKey != null

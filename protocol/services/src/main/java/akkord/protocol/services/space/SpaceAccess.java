@@ -9,6 +9,9 @@ import akkord.protocol.exchange.Exchange;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.QueueName;
+import akkord.protocol.security.Operation;
+import akkord.protocol.security.Resource;
+import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.Login;
 import java.lang.ref.WeakReference;
 import java.util.Map;
@@ -60,6 +63,15 @@ public final class SpaceAccess {
     public CompletionStage<Void> requireTarget(Login login, String host, @Nullable String exchange) {
         if (exchange == null || !includes(host, exchange)) return completedFuture(null);
         return get().loaded().thenRun(() -> get().permissions(login).requirePublishAll());
+    }
+
+    /** Refuses a new queue or stream that would become the space's own topic, unless an ACL lets the client create that topic. */
+    public void requireOtherTopic(Rights rights, String name) {
+        Resource topic = Resource.topic(name);
+        if (!QueueName.hasHost(name)
+                && !rights.allows(Operation.CREATE, Resource.CLUSTER)
+                && !rights.allows(Operation.CREATE, topic)
+                && get().isStoredIn(name)) rights.require(Operation.CREATE, topic);
     }
 
     public Space get() {

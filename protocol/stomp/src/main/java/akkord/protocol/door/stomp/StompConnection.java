@@ -216,9 +216,8 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Sequ
     private CompletionStage<?> openHost(Client client, Connect terms) {
         Connection.Facts facts = new Connection.Facts(
                 "STOMP " + version.number(), connection.address().getHostAddress(), terms.clientId(), "", 0, 0);
-        SessionHost host = new SessionHost(
-                client, services.space(), services.metadata(), facts, this::fail, connection.executor());
-        return host.choose(terms.host(), settings.refusesUnknownHosts())
+        SessionHost host = new SessionHost(client, services, facts, this::fail, connection.executor());
+        return host.choose(terms.host(), settings.isNodesName(terms.host()), settings.refusesUnknownHosts())
                 .thenAcceptAsync(
                         queues -> {
                             if (hasEnded) host.close();

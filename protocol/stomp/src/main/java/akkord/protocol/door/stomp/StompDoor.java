@@ -14,7 +14,7 @@ public final class StompDoor {
 
     /** @param version of the node, for the CONNECTED frame */
     public static Door prepare(NodeServices services, DoorPort port, String version) {
-        StompSettings settings = StompSettings.from(port.config().getConfig("akkord.stomp"));
+        StompSettings settings = StompSettings.from(port.config(), port.advertisedHost());
         DoorListener listener = new DoorListener(port, connection -> connection
                 .channel()
                 .pipeline()

@@ -2,8 +2,12 @@ package akkord.protocol.door.stomp;
 
 import akkord.protocol.door.stomp.frame.FrameLimits;
 import akkord.protocol.door.stomp.subscription.SubscriptionSettings;
+import akkord.protocol.security.Hosts;
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The block {@code akkord.stomp} of reference.conf. */
 record StompSettings(
@@ -13,9 +17,12 @@ record StompSettings(
         int inFlightMax,
         long inFlightBytesMax,
         long transactionBytesMax,
-        boolean refusesUnknownHosts) {
+        boolean refusesUnknownHosts,
+        List<String> nodeNames) {
 
-    static StompSettings from(Config stomp) {
+    /** @param root the whole configuration of the node */
+    static StompSettings from(Config root, String advertisedHost) {
+        Config stomp = root.getConfig("akkord.stomp");
         return new StompSettings(
                 new FrameLimits(
                         Math.toIntExact(stomp.getBytes("headers-size-max")),
@@ -29,6 +36,20 @@ record StompSettings(
                 Math.max(1, stomp.getInt("in-flight-max")),
                 Math.max(1, stomp.getBytes("in-flight-size-max")),
                 stomp.getBytes("transaction-size-max"),
-                stomp.getBoolean("refuse-unknown-hosts"));
+                stomp.getBoolean("refuse-unknown-hosts"),
+                Stream.concat(
+                                Stream.of("localhost", advertisedHost),
+                                root.getStringList("akkord.http.allowed-hosts").stream())
+                        .map(name -> name.toLowerCase(Locale.ROOT))
+                        .toList());
+    }
+
+    /** Whether CONNECT's header {@code host} is an IP address or a name of this node, with or without a port. */
+    boolean isNodesName(String header) {
+        String name = Hosts.address(header) != null
+                ? header
+                : header.toLowerCase(Locale.ROOT).replaceAll(":\\d+$|[\\[\\]]", "");
+        return Hosts.address(name) != null
+                || nodeNames.stream().anyMatch(own -> own.startsWith(".") ? name.endsWith(own) : name.equals(own));
     }
 }

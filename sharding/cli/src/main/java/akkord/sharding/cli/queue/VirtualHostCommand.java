@@ -48,7 +48,8 @@ final class VirtualHostCommand {
 
     @Command(
             name = "delete",
-            description = "Delete a virtual host with its exchanges, queues and messages, and close its connections.",
+            description =
+                    "Delete a virtual host with its exchanges, queues, streams and messages, and close its connections.",
             footer = {"", "Example:", "  akkord exchange vhost delete shop"})
     void delete(@Mixin NodeCall node, @Parameters(paramLabel = "NAME", description = "Its name.") String name)
             throws InterruptedException {

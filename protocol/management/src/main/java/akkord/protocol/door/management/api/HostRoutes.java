@@ -24,6 +24,8 @@ final class HostRoutes {
     private HostRoutes() {}
 
     private static List<ObjectNode> list(Call call) {
+        if (call.has("vhost") && !call.isMonitor() && !call.visibleHosts().contains(call.path("vhost")))
+            throw ApiError.notAuthorised("the user has no permissions in this virtual host");
         List<QueueInfo> queues = call.queues();
         Map<String, QueueSamples.Sample> samples = call.api.samples.of(call, queues, NodeRoutes.TOTALS_WITHIN);
         Map<String, List<QueueSamples.Sample>> byHost = queues.stream()

@@ -89,10 +89,10 @@ public final class Router {
                 destinations.add(new Destination(Endpoint.exchange(name), null));
                 continue;
             }
-            // A message in the queue of delayed messages could name any delayed exchange.
             if (name.equals(Exchange.DEFAULT))
                 for (String key : keys)
-                    if (!key.equals(QueueName.DELAYED)) destinations.add(new Destination(Endpoint.queue(key), null));
+                    if (isOpenToDefault(host, key, visited.size() > 1))
+                        destinations.add(new Destination(Endpoint.queue(key), null));
             BindingIndex index = indexes.get(new Source(host, name));
             if (index != null) index.match(keys, fields, isAlive, matched::add);
             matched.removeIf(isAlive.negate());
@@ -105,6 +105,14 @@ public final class Router {
             matched.clear();
         }
         return destinations;
+    }
+
+    /**
+     * A message in the queue of delayed messages could name any delayed exchange. And nobody has checked the right to a subscription's queue
+     * if the default exchange is an alternate one.
+     */
+    private static boolean isOpenToDefault(String host, String queue, boolean isAlternate) {
+        return !queue.equals(QueueName.DELAYED) && !(isAlternate && QueueName.isPrivate(QueueName.in(host, queue)));
     }
 
     /** The exchange's own argument counts before a policy. */

@@ -246,8 +246,8 @@ final class BufferedTransaction implements Transaction {
                     work.publishToQueue(
                             QueueName.in(session.name(), QueueName.DELAYED),
                             new DelayedMessage(to.name(), publish.moreKeys, message).stored());
-                } else if (QueueName.hasHost(to.name())
-                        || !planQueue(HostQueues.clusterName(session.name(), to.name()), message)) continue;
+                } else if (QueueName.hasHost(to.name()) || !planQueue(QueueName.in(session.name(), to.name()), message))
+                    continue;
                 planned.add(to);
             }
             return planned;

@@ -41,6 +41,7 @@ import akkord.protocol.grpc.v1.PublishToExchangeResponse;
 import akkord.protocol.grpc.v1.SetPolicyResponse;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
+import akkord.protocol.policy.HostPolicy;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.security.Caller;
@@ -53,6 +54,7 @@ import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.guard.QueueGuard;
+import akkord.protocol.services.queue.proto.PolicyProtos;
 import akkord.protocol.services.queue.proto.QueueProtos;
 import com.google.common.base.Ascii;
 import com.google.protobuf.Message;
@@ -61,6 +63,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
@@ -98,8 +101,12 @@ public final class ExchangeAdminService implements ExchangeAdmin {
 
     @Override
     public CompletionStage<CreateVirtualHostResponse> createHost(CreateVirtualHostRequest in) {
-        return broker.get()
-                .change(new TopologyChange.AddHost(in.getName()))
+        NodeExchanges node = broker.get();
+        return node.read(topology -> topology.hosts().contains(in.getName()))
+                .thenCompose(exists -> {
+                    if (!exists) new StreamRemoval(node, in.getName()).requireNoneLeft();
+                    return node.change(new TopologyChange.AddHost(in.getName()));
+                })
                 .thenApply(done -> CreateVirtualHostResponse.getDefaultInstance());
     }
 
@@ -110,15 +117,21 @@ public final class ExchangeAdminService implements ExchangeAdmin {
                 .build());
     }
 
-    /** The queues go last, when no connection can declare them again. A repeated call deletes those that an interrupted one has left. */
+    /** The queues and streams go last, when no connection can declare them again. A repeated call deletes those that an interrupted one has left. */
     @Override
     public CompletionStage<DeleteVirtualHostResponse> deleteHost(DeleteVirtualHostRequest in) {
         NodeExchanges node = broker.get();
-        Queues queues = new HostQueues(node, in.getName(), Caller.ANONYMOUS, node.queues);
-        return node.read(topology -> topology.hosts().contains(in.getName()))
+        Queues queues = new HostQueues(node, in.getName(), Caller.ANONYMOUS, node.queues::generateName, node.queues);
+        StreamRemoval streams = new StreamRemoval(node, in.getName());
+        return node.read(topology -> Set.copyOf(topology.hosts()))
+                .thenApply(hosts -> {
+                    streams.requireUnambiguous(hosts);
+                    return hosts.contains(in.getName()) || !streams.topics().isEmpty();
+                })
                 .thenCompose(existed -> node.change(new TopologyChange.RemoveHost(in.getName()))
                         .thenCompose(removed -> new PolicyAdmin(node).forgetHost(in.getName()))
-                        .thenCompose(forgotten -> queues.list())
+                        .thenCompose(forgotten -> streams.deleteAll())
+                        .thenCompose(removed -> queues.list())
                         .thenCompose(all -> {
                             if (!existed && all.isEmpty()) throw TopologyRules.missingHost(in.getName());
                             CompletionStage<?> deleted = completedFuture(null);
@@ -133,7 +146,12 @@ public final class ExchangeAdminService implements ExchangeAdmin {
 
     @Override
     public CompletionStage<SetPolicyResponse> setPolicy(PolicyDefinition in) {
-        return new PolicyAdmin(broker.get()).set(in);
+        NodeExchanges node = broker.get();
+        HostPolicy policy = PolicyProtos.policy(in);
+        policy.check();
+        return new PolicyRights(node.context.space(), new QueueGuard(caller, node.context.guards()))
+                .check(policy)
+                .thenCompose(new PolicyAdmin(node)::set);
     }
 
     @Override

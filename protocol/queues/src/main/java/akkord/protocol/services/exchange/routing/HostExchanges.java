@@ -135,7 +135,7 @@ final class HostExchanges implements Exchanges {
     }
 
     private CompletionStage<Void> bind(Binding binding, UnaryOperator<Instance> numbered) {
-        return checked(() -> requireRights("Bind", binding), () -> prepareSpace(binding)
+        return requireRights("Bind", binding).thenCompose(allowed -> prepareSpace(binding)
                 .thenCompose(prepared -> instance(binding))
                 .thenCompose(found -> {
                     Link link = new Link(host, binding, found.map(numbered).orElse(null));
@@ -147,7 +147,7 @@ final class HostExchanges implements Exchanges {
 
     @Override
     public CompletionStage<Void> unbind(Binding binding) {
-        return checked(() -> requireRights("Unbind", binding), () -> requireSource(binding)
+        return requireRights("Unbind", binding).thenCompose(checked -> requireSource(binding)
                 .thenCompose(allowed -> unlessMissing(instance(binding)))
                 .thenCompose(found -> storedForm(binding))
                 .thenCompose(stored -> broker.change(new TopologyChange.Unbind(host, stored))));
@@ -170,6 +170,20 @@ final class HostExchanges implements Exchanges {
                             .distinct()
                             .sorted(ORDER)
                             .toList();
+                });
+    }
+
+    /** Fails unless the client may read everything that the queue's bindings bring. */
+    CompletionStage<Void> requireSourcesOf(String queue) {
+        return broker.read(topology -> List.copyOf(topology.linksTo(host, Endpoint.queue(queue))))
+                .thenCompose(links -> {
+                    CompletionStage<Void> allowed = completedFuture(null);
+                    for (Link link : links) {
+                        Binding binding = link.binding();
+                        if (!isFromSpace(binding)) guard.rights("Claim").require(READ, resource(binding.source()));
+                        allowed = allowed.thenCompose(earlier -> requireSource(binding));
+                    }
+                    return allowed;
                 });
     }
 
@@ -205,10 +219,7 @@ final class HostExchanges implements Exchanges {
             case EXCHANGE -> completedFuture(Optional.empty());
             case TOPIC ->
                 completedFuture(end).thenApply(topic -> Optional.of(plainTopic(topic, topic.equals(binding.source()))));
-            case QUEUE ->
-                new HostQueues(broker, host, guard.login().caller().principal(), queues)
-                        .ifHere(end.name(), queues::instanceToBind)
-                        .thenApply(Optional::of);
+            case QUEUE -> queues.instanceToBind(QueueName.in(host, end.name())).thenApply(Optional::of);
         };
     }
 
@@ -249,20 +260,28 @@ final class HostExchanges implements Exchanges {
     }
 
     /** A client may bind a queue that it may create, so that a subscriber needs no right to write. */
-    private void requireRights(String call, Binding binding) {
-        TopologyRules.checkForm(new TopologyChange.Unbind(host, binding));
+    private CompletionStage<Void> requireRights(String call, Binding binding) {
         Endpoint to = binding.destination();
-        if (QueueName.hasHost(to.name())) throw HostQueues.foreign(to.name());
-        Rights rights = guard.rights(call);
-        if (!appliesRules || !isFromSpace(binding)) rights.require(READ, resource(binding.source()));
-        boolean mayCreate = to.kind() == Endpoint.Kind.QUEUE && rights.allows(CREATE, resource(to));
-        rights.require(mayCreate ? CREATE : WRITE, resource(to));
+        boolean isQueue = to.kind() == Endpoint.Kind.QUEUE;
+        return checked(
+                        () -> {
+                            TopologyRules.checkForm(new TopologyChange.Unbind(host, binding));
+                            if (QueueName.hasHost(to.name())) throw HostQueues.foreign(to.name());
+                        },
+                        () -> isQueue
+                                ? guard.lookUp(queues, QueueName.in(host, to.name()))
+                                : completedFuture(resource(to)))
+                .thenAccept(target -> {
+                    Rights rights = guard.rights(call);
+                    if (!appliesRules || !isFromSpace(binding)) rights.require(READ, resource(binding.source()));
+                    rights.require(isQueue && rights.allows(CREATE, target) ? CREATE : WRITE, target);
+                });
     }
 
     private Resource resource(Endpoint end) {
         return switch (end.kind()) {
             case EXCHANGE -> QueueGuard.resource(QueueName.ofExchange(host, end.name()));
-            case QUEUE -> QueueGuard.resource(HostQueues.clusterName(host, end.name()));
+            case QUEUE -> QueueGuard.resource(QueueName.in(host, end.name()));
             case TOPIC -> Resource.topic(end.name());
         };
     }

@@ -23,7 +23,6 @@ import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.Subscription;
-import akkord.protocol.services.queue.temporary.CombinedQueues;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Translates between the names of a virtual host's queues and their names in the cluster. Any thread. */
 final class HostQueues implements Queues {
@@ -40,35 +40,31 @@ final class HostQueues implements Queues {
     private final NodeExchanges broker;
     private final String host;
     private final String principal;
+    private final Supplier<String> newName;
     private final Queues cluster;
 
-    /** @param principal the owner of the durable queues that this access names */
-    HostQueues(NodeExchanges broker, String host, String principal, Queues cluster) {
+    /** @param newName generates the name of a temporary queue, which only {@code cluster} can declare */
+    HostQueues(NodeExchanges broker, String host, String principal, Supplier<String> newName, Queues cluster) {
         this.principal = principal;
+        this.newName = newName;
         this.broker = broker;
         this.host = host;
         this.cluster = cluster;
     }
 
-    /** A generated name of a temporary queue is unique in the cluster, and has no virtual host in it. */
-    static String clusterName(String host, String name) {
-        return CombinedQueues.isGenerated(name) ? name : QueueName.in(host, name);
-    }
-
     @Override
     public CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
-        if (name.isEmpty() && options.kind() == QueueOptions.Kind.DURABLE)
-            return declare(generateDurableName(), options);
-        boolean namesHost =
-                !host.equals(QueueName.DEFAULT_HOST) && (name.isEmpty() || CombinedQueues.isGenerated(name));
-        QueueOptions stored = options.withArgument(QueueConfig.HOST_ARGUMENT, namesHost ? host : null);
-        return (name.isEmpty() ? cluster.declare(name, stored) : at(name, queue -> declareNamed(queue, stored)))
-                .thenApply(HostQueues::local);
+        String chosen = name.isEmpty() ? generateName(options.kind()) : name;
+        return at(chosen, queue -> declareNamed(queue, options)).thenApply(HostQueues::local);
     }
 
-    private String generateDurableName() {
-        String random = UUID.randomUUID().toString().replace("-", "").substring(0, GENERATED_CHARS);
-        return QueueOwners.owned("amq.gen-d-" + random, principal);
+    private String generateName(QueueOptions.Kind kind) {
+        return QueueOwners.owned(
+                kind == QueueOptions.Kind.DURABLE
+                        ? "amq.gen-d-"
+                                + UUID.randomUUID().toString().replace("-", "").substring(0, GENERATED_CHARS)
+                        : newName.get(),
+                principal);
     }
 
     /**
@@ -92,13 +88,12 @@ final class HostQueues implements Queues {
 
     @Override
     public CompletionStage<Optional<QueueInfo>> find(String name) {
-        return at(name, cluster::find)
-                .thenApply(found -> found.filter(this::isHere).map(HostQueues::local));
+        return at(name, cluster::find).thenApply(found -> found.map(HostQueues::local));
     }
 
     @Override
     public CompletionStage<QueueDescription> describe(String name) {
-        return ifHere(name, cluster::describe)
+        return at(name, cluster::describe)
                 .thenApply(found -> new QueueDescription(local(found.queue()), found.counts()));
     }
 
@@ -111,7 +106,7 @@ final class HostQueues implements Queues {
 
     @Override
     public CompletionStage<Long> purge(String name) {
-        return ifHere(name, cluster::purge);
+        return at(name, cluster::purge);
     }
 
     /** Other deletions lose their bindings a moment later. This one waits, because an auto-delete exchange goes with them. */
@@ -122,7 +117,7 @@ final class HostQueues implements Queues {
                         .map(link -> Objects.requireNonNull(link.instance()))
                         .distinct()
                         .toList());
-        return ifHere(name, queue -> cluster.delete(queue, only))
+        return at(name, queue -> cluster.delete(queue, only))
                 .thenCompose(removed -> CompletableFuture.allOf(bound.stream()
                                 .map(instance -> broker.removeBindings(instance).toCompletableFuture())
                                 .toArray(CompletableFuture[]::new))
@@ -136,12 +131,12 @@ final class HostQueues implements Queues {
 
     @Override
     public CompletionStage<Subscription> consume(String name, ConsumeOptions options, DeliveryListener listener) {
-        return ifHere(name, queue -> cluster.consume(queue, options, listener));
+        return at(name, queue -> cluster.consume(queue, options, listener));
     }
 
     @Override
     public CompletionStage<List<QueueDelivery>> browse(String name, long fromId, int countMax) {
-        return ifHere(name, queue -> cluster.browse(queue, fromId, countMax));
+        return at(name, queue -> cluster.browse(queue, fromId, countMax));
     }
 
     @Override
@@ -154,28 +149,14 @@ final class HostQueues implements Queues {
     }
 
     private <T> CompletionStage<T> at(String name, Function<String, CompletionStage<T>> call) {
-        return QueueName.hasHost(name) ? failedFuture(foreign(name)) : call.apply(clusterName(host, name));
-    }
-
-    /** As {@link #at}, but another virtual host's server-named queue counts as missing. Replies reach it from any virtual host. */
-    <T> CompletionStage<T> ifHere(String name, Function<String, CompletionStage<T>> call) {
-        if (!CombinedQueues.isGenerated(name)) return at(name, call);
-        return broker.queues
-                .find(name)
-                .thenCompose(found -> found.isEmpty() || isHere(found.get())
-                        ? call.apply(name)
-                        : failedFuture(TopologyRules.missing(host, Endpoint.queue(name))));
+        return QueueName.hasHost(name) ? failedFuture(foreign(name)) : call.apply(QueueName.in(host, name));
     }
 
     private boolean isHere(QueueInfo queue) {
-        return new QueueConfig(queue.name(), queue.options()).host().equals(host);
+        return QueueName.host(queue.name()).equals(host);
     }
 
     private static QueueInfo local(QueueInfo queue) {
-        return new QueueInfo(
-                QueueName.local(queue.name()),
-                queue.topic(),
-                queue.options().withArgument(QueueConfig.HOST_ARGUMENT, null),
-                queue.own().withArgument(QueueConfig.HOST_ARGUMENT, null));
+        return new QueueInfo(QueueName.local(queue.name()), queue.topic(), queue.options(), queue.own());
     }
 }

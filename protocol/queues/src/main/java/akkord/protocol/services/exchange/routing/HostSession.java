@@ -11,14 +11,16 @@ import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueName;
-import akkord.protocol.roster.ClientReport;
+import akkord.protocol.queue.StreamName;
 import akkord.protocol.security.QuotaKind;
+import akkord.protocol.security.Resource;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.exchange.Alarm;
 import akkord.protocol.services.exchange.Connection;
 import akkord.protocol.services.exchange.Exchanges;
 import akkord.protocol.services.exchange.Routed;
 import akkord.protocol.services.exchange.Streams;
+import akkord.protocol.services.exchange.SubscriptionOwners;
 import akkord.protocol.services.exchange.Transaction;
 import akkord.protocol.services.exchange.VirtualHost;
 import akkord.protocol.services.queue.QueueMessage;
@@ -69,6 +71,7 @@ final class HostSession implements VirtualHost {
                 broker,
                 host,
                 login.caller().principal(),
+                unguarded::generateName,
                 new GuardedQueues(
                         unguarded,
                         unguarded::generateName,
@@ -88,11 +91,6 @@ final class HostSession implements VirtualHost {
     }
 
     @Override
-    public ClientReport.Origin origin(String queue) {
-        return ClientReport.Origin.queue(HostQueues.clusterName(host, queue));
-    }
-
-    @Override
     public Queues queues() {
         return queues;
     }
@@ -105,6 +103,16 @@ final class HostSession implements VirtualHost {
     @Override
     public Streams streams() {
         return streams;
+    }
+
+    @Override
+    public boolean isOnlyHost() {
+        return broker.topology.read(router -> router.topology().hosts().size() == 1);
+    }
+
+    @Override
+    public SubscriptionOwners owners() {
+        return new HostOwners(broker, host, guard, exchanges);
     }
 
     @Override
@@ -172,7 +180,7 @@ final class HostSession implements VirtualHost {
 
     private String queueOf(QueueMessage message) {
         String key = message.record().keyText();
-        return QueueName.hasHost(key) ? "" : HostQueues.clusterName(host, key);
+        return QueueName.hasHost(key) ? "" : QueueName.in(host, key);
     }
 
     /** Throws if the publish is refused whatever its destinations. Call it within {@link TopologyCopy#whenCurrent}. */
@@ -275,10 +283,13 @@ final class HostSession implements VirtualHost {
     }
 
     private void requireWrite(String queue) {
-        String name = HostQueues.clusterName(host, queue);
-        boolean isStream = broker.streams.found(name).isPresent();
-        guard.rights("Publish")
-                .require(
-                        WRITE, isStream ? QueueName.streamResource(name) : QueueName.behindDefaultExchange(host, name));
+        String name = QueueName.in(host, queue);
+        Resource target = QueueName.behindDefaultExchange(host, name);
+        if (broker.streams.found(name).isPresent()) {
+            Resource stream =
+                    StreamName.resource(name, broker.context.metadata().image());
+            if (stream.inHost() == null) target = stream;
+        }
+        guard.rights("Publish").require(WRITE, target);
     }
 }

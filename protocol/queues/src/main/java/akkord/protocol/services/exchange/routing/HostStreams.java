@@ -10,12 +10,15 @@ import akkord.protocol.exchange.TopologyChange;
 import akkord.protocol.exchange.TopologyRules;
 import akkord.protocol.grpc.v1.CreateTopicRequest;
 import akkord.protocol.grpc.v1.Topics;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.queue.StreamName;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.QuotaKind;
+import akkord.protocol.security.Resource;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.exchange.Streams;
 import akkord.protocol.services.queue.DeliveryListener;
@@ -51,10 +54,10 @@ final class HostStreams implements Streams {
     @Override
     public CompletionStage<Optional<String>> find(String name) {
         if (QueueName.hasHost(name)) return completedFuture(Optional.empty());
-        String stream = HostQueues.clusterName(host, name);
+        String stream = QueueName.in(host, name);
         return broker.streams
                 .find(stream)
-                .thenApply(topic -> topic.filter(found -> guard.rights("Find").sees(QueueName.streamResource(stream))));
+                .thenApply(topic -> topic.filter(found -> guard.rights("Find").sees(resource(stream))));
     }
 
     @Override
@@ -68,7 +71,9 @@ final class HostStreams implements Streams {
                 throw new RefusedException(why);
             });
             QueueName.requireUnreserved(stream);
-            guard.requireOnResourceOrCluster("Declare", Operation.CREATE, QueueName.streamResource(stream));
+            guard.requireOnResourceOrCluster("Declare", Operation.CREATE, resource(stream));
+            broker.context.space().requireOtherTopic(guard.rights("Declare"), stream);
+            if (broker.context.metadata().image().allows(Feature.OWNERS)) config.put(StreamName.KEY, stream);
             return broker.queues
                     .find(stream)
                     .thenCompose(queue -> queue.isEmpty()
@@ -82,18 +87,23 @@ final class HostStreams implements Streams {
     @Override
     public CompletionStage<Subscription> consume(
             String name, StreamStart start, int prefetch, DeliveryListener listener) {
-        String stream = HostQueues.clusterName(host, name);
-        return guard.consume(stream, listener, guarded -> find(name).thenCompose(found -> {
-            TopicImage topic = found.flatMap(broker.context.metadata().image()::topic)
-                    .orElseThrow(() -> TopologyRules.missing(host, Endpoint.topic(name)));
-            return new StreamConsumer(broker.context, topic, prefetch, guarded, consumers::remove)
-                    .start(start)
-                    .thenApply(started -> {
-                        consumers.add(started);
-                        if (isClosed) close();
-                        return started;
-                    });
-        }));
+        String stream = QueueName.in(host, name);
+        return guard.consume(
+                stream, resource(stream), listener, guarded -> find(name).thenCompose(found -> {
+                    TopicImage topic = found.flatMap(broker.context.metadata().image()::topic)
+                            .orElseThrow(() -> TopologyRules.missing(host, Endpoint.topic(name)));
+                    return new StreamConsumer(broker.context, topic, prefetch, guarded, consumers::remove)
+                            .start(start)
+                            .thenApply(started -> {
+                                consumers.add(started);
+                                if (isClosed) close();
+                                return started;
+                            });
+                }));
+    }
+
+    private Resource resource(String stream) {
+        return StreamName.resource(stream, broker.context.metadata().image());
     }
 
     void close() {

@@ -163,7 +163,7 @@ final class MessageRouting {
     private CompletionStage<Void> unlessDeadLettered(String host, Endpoint to, Throwable failure) {
         if (to.kind() != Endpoint.Kind.QUEUE || !BrokerFailure.of(failure).isAtMaximumLength())
             return failedFuture(failure);
-        return queues.find(HostQueues.clusterName(host, to.name()))
+        return queues.find(QueueName.in(host, to.name()))
                 .thenCompose(found -> found.filter(queue -> queue.options().passesOverflowOn()
                                         && queue.options().kind() != QueueOptions.Kind.DURABLE)
                                 .isPresent()
@@ -346,7 +346,7 @@ final class MessageRouting {
         }
         if (to.endpoint().kind() == Endpoint.Kind.TOPIC) return appendToTopic(name, OptionalInt.empty(), message);
         if (QueueName.hasHost(name)) return failedFuture(TopologyRules.missing(host, to.endpoint()));
-        String queue = HostQueues.clusterName(host, name);
+        String queue = QueueName.in(host, name);
         return to.instance() == null
                 ? queues.publish(queue, List.of(message))
                         .exceptionallyCompose(failure -> unlessJustCreated(queue, failure))

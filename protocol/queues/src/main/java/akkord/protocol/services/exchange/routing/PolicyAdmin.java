@@ -8,7 +8,6 @@ import akkord.protocol.grpc.v1.DeletePolicyRequest;
 import akkord.protocol.grpc.v1.DeletePolicyResponse;
 import akkord.protocol.grpc.v1.ListPoliciesRequest;
 import akkord.protocol.grpc.v1.ListPoliciesResponse;
-import akkord.protocol.grpc.v1.PolicyDefinition;
 import akkord.protocol.grpc.v1.SetPolicyResponse;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.policy.HostPolicy;
@@ -23,9 +22,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Sets, lists and deletes policies for {@link ExchangeAdminService}. It checks no rights. Any thread. */
 record PolicyAdmin(NodeExchanges node) {
-    CompletionStage<SetPolicyResponse> set(PolicyDefinition in) {
-        HostPolicy policy = PolicyProtos.policy(in);
-        policy.check();
+    CompletionStage<SetPolicyResponse> set(HostPolicy policy) {
         return policiesIfHostExists(policy.host())
                 .thenCompose(before -> change(List.of(policy)).thenApply(done -> SetPolicyResponse.newBuilder()
                         .setExisted(before.find(policy.host(), policy.name(), policy.operator())

@@ -18,6 +18,7 @@ import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.exchange.VirtualHost;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.guard.QueueGuard;
 import akkord.protocol.services.queue.proto.QueueProtos;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
  */
 public record CallerQueues(
         CallerServices services,
+        QueueGuard guard,
         Supplier<Queues> open,
         Supplier<CompletionStage<VirtualHost>> defaultHost,
         MetadataCache metadata,

@@ -40,6 +40,7 @@ import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.Queues.Precondition;
 import akkord.protocol.services.queue.proto.QueueProtos;
+import akkord.protocol.services.space.SpaceAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -57,13 +58,16 @@ public final class QueueAdminService implements QueueAdmin {
     private final CallerQueues caller;
     private final Function<AlterQueueRequest, CompletionStage<QueueInfo>> alter;
     private final MetadataCache metadata;
+    private final SpaceAccess space;
 
     /** @param queues the node's own access, which has all rights */
     public QueueAdminService(
             CallerQueues caller,
             Supplier<Queues> queues,
             Function<AlterQueueRequest, CompletionStage<QueueInfo>> alter,
-            MetadataCache metadata) {
+            MetadataCache metadata,
+            SpaceAccess space) {
+        this.space = space;
         this.alter = alter;
         this.metadata = metadata;
         this.caller = caller;
@@ -83,7 +87,12 @@ public final class QueueAdminService implements QueueAdmin {
         return queues.get()
                 .find(in.getName())
                 .thenCompose(found -> {
-                    if (found.isEmpty()) QueueName.requireUnreserved(in.getName());
+                    if (found.isPresent()) return CompletableFuture.completedFuture(found);
+                    QueueName.requireUnreserved(in.getName());
+                    space.requireOtherTopic(caller.guard().rights("Create"), in.getName());
+                    return requireTarget(in.getName(), options).thenApply(allowed -> found);
+                })
+                .thenCompose(found -> {
                     CompletionStage<?> converted = found.isEmpty() && in.getFromTopic()
                             ? caller.convertTopic(new QueueConfig(in.getName(), options))
                             : CompletableFuture.completedFuture(null);
@@ -99,9 +108,11 @@ public final class QueueAdminService implements QueueAdmin {
         QueueName.refusal(in.getName()).ifPresent(refusal -> {
             throw new RefusedException(refusal);
         });
-        return alter.apply(in).thenApply(queue -> AlterQueueResponse.newBuilder()
-                .setQueue(QueueProtos.summary(queue))
-                .build());
+        return requireTarget(in.getName(), QueueProtos.change(in).applyTo(QueueOptions.DURABLE))
+                .thenCompose(allowed -> alter.apply(in))
+                .thenApply(queue -> AlterQueueResponse.newBuilder()
+                        .setQueue(QueueProtos.summary(queue))
+                        .build());
     }
 
     @Override
@@ -180,6 +191,13 @@ public final class QueueAdminService implements QueueAdmin {
                 .delete(in.getName(), only.toArray(Precondition[]::new))
                 .thenApply(removed ->
                         DeleteQueueResponse.newBuilder().setRemoved(removed).build());
+    }
+
+    /** Applies the rules of the space to a dead-letter exchange, unless the caller could change those rules. */
+    private CompletionStage<Void> requireTarget(String queue, QueueOptions options) {
+        return caller.guard().isAdministrator()
+                ? CompletableFuture.completedFuture(null)
+                : space.requireTarget(caller.services().login(), QueueName.host(queue), options.deadLetterExchange());
     }
 
     private CompletionStage<QueueSummary> summary(String name) {

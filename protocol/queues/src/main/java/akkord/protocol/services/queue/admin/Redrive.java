@@ -29,7 +29,6 @@ import akkord.protocol.services.queue.QueueDescription;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.Subscription;
-import akkord.protocol.services.queue.temporary.CombinedQueues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,10 +132,7 @@ final class Redrive {
         Optional<Deaths.Death> death =
                 Deaths.of(message.headers()).stream().findFirst().filter(Redrive::namesLocalQueue);
         String target = request.getTo().isEmpty()
-                ? death.map(last -> CombinedQueues.isGenerated(last.queue())
-                                ? last.queue()
-                                : QueueName.in(hostName, last.queue()))
-                        .orElse("")
+                ? death.map(last -> QueueName.in(hostName, last.queue())).orElse("")
                 : request.getTo();
         if (target.isEmpty() || target.equals(request.getName())) {
             leave(1, target.isEmpty() ? "not a dead letter" : "already in the queue that it would move to");

@@ -6,10 +6,14 @@ import static akkord.protocol.security.Operation.DESCRIBE;
 import static akkord.protocol.security.Operation.READ;
 import static akkord.protocol.security.Operation.WRITE;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.security.Operation;
 import akkord.protocol.security.QueueOwners;
 import akkord.protocol.security.QuotaKind;
+import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryListener;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Checks a client's rights before each call, and delays its completion while the client is above a quota. Any thread. */
@@ -52,16 +57,21 @@ public final class GuardedQueues implements Queues {
     }
 
     @Override
-    public CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
-        if (name.isEmpty() && options.kind() != QueueOptions.Kind.DURABLE)
+    public CompletionStage<QueueInfo> declare(String name, QueueOptions asked) {
+        if (name.isEmpty() && asked.kind() != QueueOptions.Kind.DURABLE)
             return declare(
-                    QueueOwners.owned(newName.get(), guard.login().caller().principal()), options);
+                    QueueOwners.owned(newName.get(), guard.login().caller().principal()), asked);
         return unguarded.find(name).thenCompose(existing -> {
             // a client that may create the queue may also learn that it exists
             Rights rights = guard.rights("Declare");
-            if (existing.isPresent() && rights.sees(QueueGuard.resource(name))) return unguarded.declare(name, options);
-            guard.requireOnQueueOrCluster("Declare", CREATE, name);
+            Resource resource = guard.resource(name, existing);
+            QueueOptions options = withOwner(name, asked, existing);
+            if (existing.isPresent() && rights.sees(resource)) return unguarded.declare(name, options);
+            // CREATE on the cluster does not open another user's subscription.
+            if (existing.isPresent() && guard.needsLookUp(name)) rights.require(CREATE, resource);
+            else guard.requireOnResourceOrCluster("Declare", CREATE, resource);
             if (existing.isPresent()) return unguarded.declare(name, options);
+            if (options.kind() == QueueOptions.Kind.DURABLE) space.requireOtherTopic(rights, name);
             new QueueConfig(name, options).deadLetterResource().ifPresent(target -> rights.require(WRITE, target));
             return space.requireTarget(
                             guard.login(), new QueueConfig(name, options).host(), options.deadLetterExchange())
@@ -70,14 +80,26 @@ public final class GuardedQueues implements Queues {
         });
     }
 
+    /** Declarations are compared with their owners, so that of two users who create a subscription at the same time, one is refused. */
+    private QueueOptions withOwner(String name, QueueOptions options, Optional<QueueInfo> existing) {
+        if (!QueueOwners.isSubscription(name)) return options;
+        Optional<String> owner = existing.isPresent() ? existing.get().config().owner() : guard.newOwner();
+        return options.withArgument(QueueConfig.OWNER_ARGUMENT, owner.orElse(null));
+    }
+
     @Override
     public CompletionStage<Optional<QueueInfo>> find(String name) {
-        return checked(() -> guard.require("Find", DESCRIBE, name), () -> unguarded.find(name));
+        if (!guard.needsLookUp(name))
+            return checked(() -> guard.require("Find", DESCRIBE, name), () -> unguarded.find(name));
+        return unguarded.find(name).thenApply(found -> {
+            guard.rights("Find").require(DESCRIBE, guard.resource(name, found));
+            return found;
+        });
     }
 
     @Override
     public CompletionStage<QueueDescription> describe(String name) {
-        return checked(() -> guard.require("Describe", DESCRIBE, name), () -> unguarded.describe(name));
+        return onQueue("Describe", DESCRIBE, name, allowed -> unguarded.describe(name));
     }
 
     @Override
@@ -85,19 +107,19 @@ public final class GuardedQueues implements Queues {
         return unguarded.list().thenApply(all -> {
             Rights rights = guard.rights("List");
             return all.stream()
-                    .filter(queue -> rights.sees(QueueGuard.resource(queue.name())))
+                    .filter(queue -> rights.sees(guard.resource(queue.name(), Optional.of(queue))))
                     .toList();
         });
     }
 
     @Override
     public CompletionStage<Long> purge(String name) {
-        return checked(() -> guard.require("Purge", READ, name), () -> unguarded.purge(name));
+        return onQueue("Purge", READ, name, allowed -> unguarded.purge(name));
     }
 
     @Override
     public CompletionStage<Long> delete(String name, Precondition... only) {
-        return checked(() -> guard.requireOnQueueOrCluster("Delete", DELETE, name), () -> unguarded.delete(name, only));
+        return onQueue("Delete", DELETE, name, allowed -> unguarded.delete(name, only));
     }
 
     @Override
@@ -112,9 +134,8 @@ public final class GuardedQueues implements Queues {
 
     @Override
     public CompletionStage<Subscription> consume(String name, ConsumeOptions options, DeliveryListener listener) {
-        return checked(() -> guard.require("Consume", READ, name), () -> {
-            GuardedSubscription subscription =
-                    new GuardedSubscription(guard, name, QueueGuard.resource(name), listener);
+        return onQueue("Consume", READ, name, allowed -> {
+            GuardedSubscription subscription = new GuardedSubscription(guard, name, allowed, listener);
             remember(subscription);
             return unguarded
                     .consume(name, options, subscription)
@@ -130,7 +151,7 @@ public final class GuardedQueues implements Queues {
 
     @Override
     public CompletionStage<List<QueueDelivery>> browse(String name, long fromId, int countMax) {
-        return checked(() -> guard.require("Browse", READ, name), () -> unguarded
+        return onQueue("Browse", READ, name, allowed -> unguarded
                 .browse(name, fromId, countMax)
                 .thenCompose(page -> guard.use(QuotaKind.CONSUMER_BYTE_RATE, () -> page.stream()
                                 .mapToLong(delivery -> delivery.message().sizeInBytes())
@@ -163,6 +184,32 @@ public final class GuardedQueues implements Queues {
     private CompletionStage<QueueInfo> mutated(QueueInfo queue, QueueOptions options) {
         long partitions = options.kind() == QueueOptions.Kind.DURABLE ? 1 : 0;
         return guard.use(QuotaKind.CONTROLLER_MUTATION_RATE, () -> partitions).thenApply(paused -> queue);
+    }
+
+    /** Makes the call if the client has the right. A missing subscription fails here, because another user may create it before the call. */
+    private <T> CompletionStage<T> onQueue(
+            String call, Operation operation, String name, Function<Resource, CompletionStage<T>> allowed) {
+        if (!guard.needsLookUp(name)) return onResource(call, operation, QueueGuard.resource(name), allowed);
+        return unguarded
+                .find(name)
+                .thenCompose(found -> onResource(
+                        call,
+                        operation,
+                        guard.resource(name, found),
+                        found.isPresent()
+                                ? allowed
+                                : missing -> CompletableFuture.failedFuture(new RefusedException(
+                                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no queue \"" + name + "\""))));
+    }
+
+    private <T> CompletionStage<T> onResource(
+            String call, Operation operation, Resource queue, Function<Resource, CompletionStage<T>> allowed) {
+        return checked(
+                () -> {
+                    if (operation == DELETE) guard.requireOnResourceOrCluster(call, operation, queue);
+                    else guard.rights(call).require(operation, queue);
+                },
+                () -> allowed.apply(queue));
     }
 
     private static <T> CompletionStage<T> checked(Runnable check, Supplier<CompletionStage<T>> call) {

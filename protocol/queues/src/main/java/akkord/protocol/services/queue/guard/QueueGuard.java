@@ -1,8 +1,10 @@
 package akkord.protocol.services.queue.guard;
 
 import akkord.protocol.codec.LogRecord;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.security.Operation;
+import akkord.protocol.security.QueueOwners;
 import akkord.protocol.security.QuotaKind;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
@@ -10,10 +12,13 @@ import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.access.TopicChanges;
 import akkord.protocol.services.queue.DeliveryListener;
+import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.queue.Subscription;
 import akkord.protocol.time.Stages;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,6 +39,11 @@ public record QueueGuard(AtomicReference<Login> latestLogin, GuardContext contex
     /** Whether the client can lose anything, so that its consumers need to be checked again. */
     public boolean isRestricted() {
         return context.authorizer().isEnabled() || !login().isPermanent();
+    }
+
+    /** Whether an authorizer lets the client alter the cluster, so that it could grant itself any right. */
+    public boolean isAdministrator() {
+        return context.authorizer().isEnabled() && rights("Administer").allows(Operation.ALTER, Resource.CLUSTER);
     }
 
     /** @param call for the audit log */
@@ -77,8 +87,10 @@ public record QueueGuard(AtomicReference<Login> latestLogin, GuardContext contex
 
     /** Starts a stream's consumer that ends when the client loses READ, and that the client's quota paces. */
     public CompletionStage<Subscription> consume(
-            String queue, DeliveryListener door, Function<DeliveryListener, CompletionStage<Subscription>> start) {
-        Resource stream = QueueName.streamResource(queue);
+            String queue,
+            Resource stream,
+            DeliveryListener door,
+            Function<DeliveryListener, CompletionStage<Subscription>> start) {
         GuardedSubscription guarded = new GuardedSubscription(this, queue, stream, door);
         // A held message keeps no other reader waiting.
         guarded.applyTimeout(0);
@@ -100,6 +112,39 @@ public record QueueGuard(AtomicReference<Login> latestLogin, GuardContext contex
 
     CompletionStage<Void> after(long nanos) {
         return Stages.after(Duration.ofNanos(nanos), context.executor());
+    }
+
+    /**
+     * Returns the resource of a queue that has been looked up. The authorizer knows the owner only of a durable subscription. A missing one
+     * counts as the client's own, and so does a temporary one without an owner.
+     */
+    public Resource resource(String name, Optional<QueueInfo> found) {
+        if (!QueueOwners.isSubscription(name)
+                || found.filter(queue -> !queue.topic().isEmpty()).isPresent()) return resource(name);
+        return resource(name)
+                .ownedBy(found.flatMap(queue -> queue.config().owner())
+                        .orElse(login().caller().principal()));
+    }
+
+    /** Returns the resource of a queue, which is looked up first if it is a subscription. */
+    public CompletionStage<Resource> lookUp(Queues unguarded, String name) {
+        return needsLookUp(name)
+                ? unguarded.find(name).thenApply(found -> resource(name, found))
+                : CompletableFuture.completedFuture(resource(name));
+    }
+
+    /** Whether the rights to the queue depend on the owner that it stores. */
+    boolean needsLookUp(String name) {
+        return context.authorizer().isEnabled() && QueueOwners.isSubscription(name);
+    }
+
+    /** Returns the owner to store with a new subscription. Without an authorizer there is none, since anyone can log in under any name. */
+    public Optional<String> newOwner() {
+        return context.authorizer().isEnabled()
+                        && !login().caller().node()
+                        && context.metadata().image().allows(Feature.OWNERS)
+                ? Optional.of(login().caller().principal())
+                : Optional.empty();
     }
 
     public static Resource resource(String queue) {

@@ -3,6 +3,7 @@ package akkord.protocol.services.queue.proto;
 import akkord.protocol.grpc.v1.PolicyDefinition;
 import akkord.protocol.policy.HostPolicy;
 import akkord.protocol.queue.QueueName;
+import com.google.common.base.Strings;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,7 +19,8 @@ public final class PolicyProtos {
                 in.getPattern(),
                 in.getApplyTo().isEmpty() ? "all" : in.getApplyTo(),
                 in.getPriority(),
-                Map.copyOf(in.getDefinitionMap()));
+                Map.copyOf(in.getDefinitionMap()),
+                Strings.emptyToNull(in.getAuthor()));
     }
 
     public static PolicyDefinition definition(HostPolicy policy) {
@@ -29,6 +31,7 @@ public final class PolicyProtos {
                 .setPattern(policy.pattern())
                 .setApplyTo(policy.applyTo())
                 .setPriority(policy.priority())
+                .setAuthor(Strings.nullToEmpty(policy.author()))
                 .putAllDefinition(new TreeMap<>(policy.definition()))
                 .build();
     }

@@ -11,6 +11,7 @@ import akkord.protocol.exchange.Instance;
 import akkord.protocol.grpc.v1.AlterQueueRequest;
 import akkord.protocol.grpc.v1.QueueFrame;
 import akkord.protocol.grpc.v1.QueueFrame.Kind;
+import akkord.protocol.grpc.v1.QueueSummary;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
 import akkord.protocol.queue.QueueOptions;
@@ -90,12 +91,13 @@ final class ConnectionAccess implements Queues {
     @Override
     public CompletionStage<QueueDescription> describe(String name) {
         return call(request(Kind.KIND_DESCRIBE, name))
-                .thenApply(response -> QueueProtos.description(response.getQueues(0)));
+                .thenApply(response -> QueueProtos.description(response.getQueues(0)))
+                .thenApply(held -> new QueueDescription(GeneratedNames.inCluster(held.queue()), held.counts()));
     }
 
     CompletionStage<QueueInfo> alter(AlterQueueRequest change) {
         return call(request(Kind.KIND_ALTER, change.getName()).setChange(change))
-                .thenApply(response -> QueueProtos.info(response.getQueues(0)));
+                .thenApply(response -> info(response.getQueues(0)));
     }
 
     /** In no order. Leaves out the queues of nodes that do not answer. */
@@ -106,8 +108,8 @@ final class ConnectionAccess implements Queues {
             return CompletableFuture.allOf(node.servingLinks().stream()
                             .map(link -> link.call(request(Kind.KIND_LIST, ""), null)
                                     .exceptionally(unanswered -> QueueFrame.getDefaultInstance())
-                                    .thenAccept(response -> response.getQueuesList()
-                                            .forEach(queue -> all.add(QueueProtos.info(queue)))))
+                                    .thenAccept(response ->
+                                            response.getQueuesList().forEach(queue -> all.add(info(queue)))))
                             .toArray(CompletableFuture[]::new))
                     .thenApply(done -> all);
         });
@@ -254,17 +256,25 @@ final class ConnectionAccess implements Queues {
     }
 
     private boolean isNewOwn(String name) {
-        return names.get().isOwn(name) && node.host().idOf(name) == 0;
+        return names.get().isOwn(name) && node.host().idOf(GeneratedNames.held(name)) == 0;
     }
 
     private CompletableFuture<QueueInfo> create(String name, QueueOptions options) {
         checkOpen();
-        return completedFuture(node.host().create(name, options, owner));
+        return completedFuture(GeneratedNames.inCluster(
+                node.host().create(GeneratedNames.held(name), GeneratedNames.held(name, options), owner)));
     }
 
     private CompletableFuture<QueueInfo> redeclare(Target target, String name, QueueOptions options) {
-        return call(target, request(Kind.KIND_DECLARE, name).setSettings(QueueProtos.settings(options)))
-                .thenApply(response -> QueueProtos.info(response.getQueues(0)));
+        return call(
+                        target,
+                        request(Kind.KIND_DECLARE, name)
+                                .setSettings(QueueProtos.settings(GeneratedNames.held(name, options))))
+                .thenApply(response -> info(response.getQueues(0)));
+    }
+
+    private static QueueInfo info(QueueSummary held) {
+        return GeneratedNames.inCluster(QueueProtos.info(held));
     }
 
     private void checkOpen() {

@@ -1,5 +1,9 @@
 package akkord.protocol.services.queue.temporary;
 
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.services.queue.QueueInfo;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.OptionalInt;
@@ -30,14 +34,38 @@ final class GeneratedNames {
 
     /** Only the generating connection may create a queue of such a name. Another could otherwise intercept late replies. */
     boolean isOwn(String name) {
-        return name.startsWith(ownPrefix) && node(name).isPresent();
+        return QueueName.local(name).startsWith(ownPrefix) && node(name).isPresent();
     }
 
     /** The node that a generated name carries. Empty for a name that a client has chosen. */
-    static OptionalInt node(String name) {
+    static OptionalInt node(String inCluster) {
+        String name = QueueName.local(inCluster);
         if (!name.startsWith(PREFIX)) return OptionalInt.empty();
         Matcher parts = NAME.matcher(name);
         return parts.matches() ? OptionalInt.of((int) Long.parseLong(parts.group(1))) : OptionalInt.empty();
+    }
+
+    /** Returns the name under which its node holds a queue. A generated name is unique without its virtual host. */
+    static String held(String name) {
+        return node(name).isPresent() ? QueueName.local(name) : name;
+    }
+
+    /** Returns the options with which its node holds a queue. Those of a generated name have its virtual host. */
+    static QueueOptions held(String name, QueueOptions options) {
+        return node(name).isEmpty()
+                ? options
+                : options.withArgument(
+                        QueueConfig.HOST_ARGUMENT, QueueName.hasHost(name) ? QueueName.host(name) : null);
+    }
+
+    /** The inverse of {@code held}. */
+    static QueueInfo inCluster(QueueInfo held) {
+        if (node(held.name()).isEmpty()) return held;
+        return new QueueInfo(
+                QueueName.in(held.config().host(), held.name()),
+                held.topic(),
+                held.options().withArgument(QueueConfig.HOST_ARGUMENT, null),
+                held.own().withArgument(QueueConfig.HOST_ARGUMENT, null));
     }
 
     private static String random(int count) {

@@ -200,7 +200,9 @@ final class QueueHost {
 
     private @Nullable Hosted named(QueueFrame request) {
         Hosted hosted = queues.get(request.getName());
-        return hosted != null && (request.getQueueId() == 0 || request.getQueueId() == hosted.id) ? hosted : null;
+        if (hosted == null || (request.getQueueId() != 0 && request.getQueueId() != hosted.id)) return null;
+        String host = request.getVirtualHost();
+        return host.isEmpty() || host.equals(hosted.info.config().host()) ? hosted : null;
     }
 
     private QueueFrame.Builder list() {

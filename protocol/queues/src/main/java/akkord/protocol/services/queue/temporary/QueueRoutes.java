@@ -4,6 +4,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.QueueFrame;
 import akkord.protocol.metadata.NodeStatus;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.services.queue.temporary.NameLookup.Location;
 import akkord.protocol.time.Stages;
 import java.util.ArrayDeque;
@@ -122,7 +123,10 @@ final class QueueRoutes {
     }
 
     static QueueFrame.Builder request(QueueFrame.Kind kind, String name) {
-        return QueueFrame.newBuilder().setKind(kind).setName(name);
+        QueueFrame.Builder request = QueueFrame.newBuilder().setKind(kind).setName(name);
+        return GeneratedNames.node(name).isEmpty()
+                ? request
+                : request.setName(QueueName.local(name)).setVirtualHost(QueueName.host(name));
     }
 
     static boolean isUnknownQueue(@Nullable Throwable failure) {

@@ -21,12 +21,14 @@ import akkord.protocol.grpc.v1.PublishToExchangeRequest;
 import akkord.protocol.grpc.v1.PublishToQueueRequest;
 import akkord.protocol.grpc.v1.PurgeQueueRequest;
 import akkord.protocol.grpc.v1.QueueKind;
+import akkord.protocol.grpc.v1.QueueSummary;
 import akkord.protocol.grpc.v1.RedriveQueueRequest;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.quota.PartitionCounts;
 import akkord.protocol.security.Operation;
+import akkord.protocol.security.QueueOwners;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.queue.proto.PolicyProtos;
@@ -37,6 +39,7 @@ import akkord.protocol.services.rights.RequestChecks;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The rights of {@code QueueAdmin} and {@code ExchangeAdmin}. ACLs name a queue by {@link QueueName#resource}. */
 final class QueueRights {
@@ -88,6 +91,8 @@ final class QueueRights {
 
     static void create(Rights rights, CreateQueueRequest request) {
         RequestChecks.onTopicOrCluster(rights, Operation.CREATE, QueueName.resource(request.getName()));
+        // The request can name any owner.
+        if (QueueOwners.isSubscription(request.getName())) rights.require(ALTER, Resource.CLUSTER);
         new QueueConfig(request.getName(), QueueProtos.options(request.getSettings()))
                 .deadLetterResource()
                 .ifPresent(target -> rights.require(Operation.WRITE, target));
@@ -122,9 +127,16 @@ final class QueueRights {
     static ListQueuesResponse listed(Rights rights, ListQueuesResponse all) {
         return ListQueuesResponse.newBuilder()
                 .addAllQueues(all.getQueuesList().stream()
-                        .filter(queue -> rights.sees(QueueName.resource(queue.getName())))
+                        .filter(queue ->
+                                rights.sees(QueueName.resource(queue.getName()).ownedBy(owner(queue))))
                         .toList())
                 .build();
+    }
+
+    private static @Nullable String owner(QueueSummary queue) {
+        return QueueOwners.isSubscription(queue.getName())
+                ? queue.getSettings().getArgumentsMap().get(QueueConfig.OWNER_ARGUMENT)
+                : null;
     }
 
     static long createdPartitions(CreateQueueRequest request, PartitionCounts counts) {

@@ -86,7 +86,12 @@ public final class QueueServices implements QueueModule {
                 Service.perCaller(
                         QueueAdmin.name,
                         QueueAdmin.class,
-                        caller -> new QueueAdminService(queuesOf(caller), all::get, this::alter, context.metadata())),
+                        caller -> new QueueAdminService(
+                                queuesOf(caller),
+                                all::get,
+                                this::alter,
+                                context.metadata(),
+                                parts.collected.get().space())),
                 Service.perCaller(
                         ExchangeAdmin.name,
                         ExchangeAdmin.class,
@@ -160,6 +165,7 @@ public final class QueueServices implements QueueModule {
     private CallerQueues queuesOf(CallerServices caller) {
         return new CallerQueues(
                 caller,
+                new QueueGuard(caller.login(), parts.guards),
                 () -> queues(caller),
                 () -> open(caller.login(), VirtualHost.DEFAULT, Connection.ofCall(caller.caller())),
                 context.metadata(),

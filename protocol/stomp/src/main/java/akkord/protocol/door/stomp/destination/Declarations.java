@@ -64,7 +64,8 @@ public record Declarations(Client client, Queues queues, SessionHost host) {
         Space space = host.space();
         return host.call(opened -> space.loaded()
                 .thenRun(() -> space.permissions(client.login()).requireBinding(pattern))
-                .thenCompose(allowed -> queue(new Destination.Queue(name, Destination.IfMissing.DECLARE), frame))
+                .thenCompose(allowed -> opened.owners().claimQueue(name))
+                .thenCompose(claimed -> queue(new Destination.Queue(name, Destination.IfMissing.DECLARE), frame))
                 .thenCompose(queue -> opened.exchanges()
                         .bind(Binding.toQueue(Exchange.AMQ_TOPIC, name, pattern))
                         .thenApply(bound -> queue)));

@@ -5,6 +5,7 @@ import akkord.protocol.door.stomp.frame.StompException;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.UserIds;
 import akkord.protocol.services.exchange.Transaction;
@@ -88,7 +89,8 @@ public final class Sender {
     public void addTo(Transaction work, Frame frame, @Nullable String replyTo) {
         Destination destination = destination(frame);
         QueueMessage message = message(destination, frame, replyTo);
-        if (destination instanceof Destination.Queue queue) work.publishToQueue(queue.name(), message);
+        if (destination instanceof Destination.Queue queue)
+            work.publishToQueue(QueueName.in(host.name(), queue.name()), message);
         else if (destination instanceof Destination.InExchange to) work.publish(to.exchange(), message, List.of());
         else if (host.isInSpace(destination)) work.publish(Exchange.AMQ_TOPIC, message, List.of());
         else if (destination instanceof Destination.Routed routed) {

@@ -10,7 +10,9 @@ import akkord.protocol.roster.ClientReport;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.exchange.Connection;
+import akkord.protocol.services.exchange.SubscriptionOwners;
 import akkord.protocol.services.exchange.VirtualHost;
+import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.services.queue.Queues;
 import akkord.protocol.services.space.Space;
 import akkord.protocol.services.space.SpaceAccess;
@@ -28,6 +30,7 @@ public final class SessionHost {
     private final Client client;
     private final SpaceAccess space;
     private final MetadataCache metadata;
+    private final boolean hasOwners;
     private final Connection connection;
     private final Executor eventLoop;
     private @Nullable VirtualHost host;
@@ -38,14 +41,14 @@ public final class SessionHost {
     /** @param onForcedClose ends the connection */
     public SessionHost(
             Client client,
-            SpaceAccess space,
-            MetadataCache metadata,
+            NodeServices node,
             Connection.Facts facts,
             Consumer<Throwable> onForcedClose,
             Executor eventLoop) {
         this.client = client;
-        this.space = space;
-        this.metadata = metadata;
+        space = node.space();
+        metadata = node.metadata();
+        hasOwners = node.security().authorizer().isEnabled();
         this.eventLoop = eventLoop;
         this.connection = new Connection() {
             @Override
@@ -62,26 +65,45 @@ public final class SessionHost {
 
     /**
      * Opens the virtual host that CONNECT names. Many clients send a server's name there, so an unknown name means the default virtual
-     * host, unless {@code refusesUnknown}.
+     * host if that is the only one, or if the name is this node's.
      *
      * @return the connection's queues
      */
-    public CompletionStage<Queues> choose(String name, boolean refusesUnknown) {
+    public CompletionStage<Queues> choose(String name, boolean isNodesName, boolean refusesUnknown) {
         if (name.isEmpty() || name.equals(VirtualHost.DEFAULT)) return completedFuture(client.queues());
         CompletionStage<VirtualHost> opened = QueueName.hostRefusal(name).isPresent()
                 ? failedFuture(Status.NOT_FOUND.asRuntimeException())
                 : client.virtualHost(name, connection);
         return opened.handleAsync(
-                (found, failure) -> {
-                    host = found;
-                    if (failure == null) return found.queues();
-                    if (CallFailure.of(failure).code() != Status.Code.NOT_FOUND) throw CallFailure.of(failure);
-                    if (!refusesUnknown) return client.queues();
-                    throw new StompException(
-                            Status.Code.NOT_FOUND,
-                            "there is no virtual host " + StompException.quoted(name) + ": create it, or send host:/");
-                },
-                eventLoop);
+                        (found, failure) -> {
+                            host = found;
+                            if (failure == null) return completedFuture(found.queues());
+                            if (CallFailure.of(failure).code() != Status.Code.NOT_FOUND) throw CallFailure.of(failure);
+                            if (refusesUnknown) throw unknown(name, "");
+                            return isNodesName ? completedFuture(client.queues()) : defaultIfOnlyHost(name);
+                        },
+                        eventLoop)
+                .thenCompose(queues -> queues);
+    }
+
+    private CompletionStage<Queues> defaultIfOnlyHost(String name) {
+        return client.virtualHost(VirtualHost.DEFAULT, connection).thenApply(opened -> {
+            try (opened) {
+                if (opened.isOnlyHost()) return client.queues();
+            }
+            throw unknown(name, "; if this is a name of the node, add it to akkord.http.allowed-hosts");
+        });
+    }
+
+    private static StompException unknown(String name, String hint) {
+        return new StompException(
+                Status.Code.NOT_FOUND,
+                "there is no virtual host " + StompException.quoted(name) + ": create it, or send host:/" + hint);
+    }
+
+    /** Makes a call about the owner of a durable subscription. Without an authorizer subscriptions have none. */
+    public CompletionStage<?> withOwners(Function<SubscriptionOwners, CompletionStage<?>> change) {
+        return hasOwners ? call(opened -> change.apply(opened.owners()).thenRun(() -> {})) : completedFuture(null);
     }
 
     /** The topics behind {@code /topic/} belong to the default virtual host. Any other one uses its own exchanges of those names. */

@@ -118,7 +118,11 @@ final class DurableFeed implements Feed {
     @Override
     public CompletionStage<?> start(Listener listener) {
         subscription = listener;
-        return declarations.topic(destination).thenComposeAsync(topic -> join(topic, listener), connection.executor());
+        return declarations
+                .host()
+                .withOwners(owners -> owners.claimGroup(group.name(), destination.topic()))
+                .thenCompose(claimed -> declarations.topic(destination))
+                .thenComposeAsync(topic -> join(topic, listener), connection.executor());
     }
 
     private CompletionStage<?> join(TopicDescription topic, Listener listener) {

@@ -284,19 +284,33 @@ public final class Subscriptions {
                 .thenCompose(closed -> deletes && queue != null
                         ? queues.delete(queue, Queues.Precondition.UNUSED)
                         : CompletableFuture.completedFuture(0L))
-                .thenCompose(closed -> deletes && group != null
-                        ? group.delete(LEAVE_TIME_MAX).thenRun(() -> {})
-                        : CompletableFuture.completedFuture(null));
+                .thenCompose(
+                        closed -> deletes && group != null ? delete(group) : CompletableFuture.completedFuture(null));
     }
 
     private CompletionStage<?> deleteInactive(Frame frame) {
         String text = frame.required("destination");
         Destination destination = context.declarations().host().destination(text);
         SubscriptionGroup group = group(frame, text);
-        return isGroup(destination, group).thenCompose(isGroup -> (isGroup
-                        ? group.delete(LEAVE_TIME_MAX)
-                        : queues.delete(queueName(frame, (Destination.Routed) destination), Queues.Precondition.UNUSED))
-                .thenRun(() -> {}));
+        return isGroup(destination, group)
+                .thenComposeAsync(
+                        isGroup -> isGroup ? delete(group) : delete(queueName(frame, (Destination.Routed) destination)),
+                        eventLoop);
+    }
+
+    private CompletionStage<Void> delete(String queue) {
+        return context.declarations()
+                .host()
+                .withOwners(owners -> owners.claimQueue(queue))
+                .thenCompose(claimed -> queues.delete(queue, Queues.Precondition.UNUSED))
+                .thenRun(() -> {});
+    }
+
+    private CompletionStage<Void> delete(SubscriptionGroup group) {
+        SessionHost host = context.declarations().host();
+        return group.delete(LEAVE_TIME_MAX)
+                .thenComposeAsync(deleted -> host.withOwners(owners -> owners.releaseGroup(group.name())), eventLoop)
+                .thenRun(() -> {});
     }
 
     private record Held(OpenSubscription subscription, long delivery, Outcome outcome) {}

@@ -54,7 +54,7 @@ public record TopicSubscription(
     public static CompletionStage<TopicSubscription> find(
             VirtualHost host, String container, String link, Symbol @Nullable [] capabilities) {
         String queue = DURABLE_PREFIX + name(container, link, capabilities);
-        return host.queues().find(queue).thenApply(found -> {
+        return claimAndFind(host, queue).thenApply(found -> {
             Map<String, String> stored =
                     found.map(info -> info.options().arguments()).orElse(Map.of());
             String exchange = stored.get(EXCHANGE);
@@ -69,6 +69,11 @@ public record TopicSubscription(
                     true,
                     stored.containsKey(SHARED));
         });
+    }
+
+    private static CompletionStage<Optional<QueueInfo>> claimAndFind(VirtualHost host, String queue) {
+        return host.owners().claimQueue(queue).thenCompose(claimed -> host.queues()
+                .find(queue));
     }
 
     private static String name(String container, String link, Symbol @Nullable [] capabilities) {
@@ -92,9 +97,8 @@ public record TopicSubscription(
     /** Creates the queue, and returns its name. As JMS asks, an unused subscription with another topic or selector is replaced. */
     public CompletionStage<String> declare(VirtualHost host, Destinations destinations) {
         QueueOptions options = options();
-        CompletionStage<Optional<QueueInfo>> existing = queue.isEmpty()
-                ? completedFuture(Optional.empty())
-                : host.queues().find(queue);
+        CompletionStage<Optional<QueueInfo>> existing =
+                queue.isEmpty() ? completedFuture(Optional.empty()) : claimAndFind(host, queue);
         return existing.thenCompose(found -> {
                     Map<String, String> stored =
                             found.map(info -> info.options().arguments()).orElse(options.arguments());
