@@ -9,14 +9,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akkord.protocol.grpc.v1.BatchesMethods;
 import akkord.protocol.grpc.v1.LocateTopicRequest;
+import akkord.protocol.grpc.v1.MeasureQueuesRequest;
 import akkord.protocol.grpc.v1.NewRecord;
 import akkord.protocol.grpc.v1.ProduceRequest;
 import akkord.protocol.grpc.v1.ProducerMethods;
+import akkord.protocol.grpc.v1.QueueAdminMethods;
+import akkord.protocol.grpc.v1.QueueStatistics;
+import akkord.protocol.grpc.v1.QueueSummary;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.QueueOptions;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.ClientSecurity;
 import akkord.sharding.client.ServerAddress;
 import akkord.system.Akkord.Outcome;
+import akkord.system.Tenant.Holding;
 import akkord.system.amqp.Rabbit;
+import akkord.system.mqtt.Bytes;
+import akkord.system.mqtt.MqttSocket;
 import akkord.system.security.SecuredSettings;
 import akkord.system.stomp.StompClient;
 import com.google.protobuf.ByteString;
@@ -24,6 +34,7 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.Delivery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,6 +43,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -50,9 +64,12 @@ import org.junit.jupiter.api.io.TempDir;
 class TenantsTest {
 
     private static final String ADMIN = "admin";
-    private static final String PASSWORD = "one-password-for-all";
+    private static final String PASSWORD = Tenant.PASSWORD;
     private static final int AMQP_PORT = Ports.free();
     private static final int STOMP_PORT = Ports.free();
+    private static final int MQTT_PORT = Ports.free();
+    private static final int MANAGEMENT_PORT = Ports.free();
+    private static final int SQL_PORT = Ports.free();
 
     @TempDir
     static Path folder;
@@ -67,7 +84,9 @@ class TenantsTest {
                 folder.resolve("node"),
                 "--amqp-port=" + AMQP_PORT,
                 "--stomp-port=" + STOMP_PORT,
-                "-Dakkord.stomp.refuse-unknown-hosts=true",
+                "--mqtt-port=" + MQTT_PORT,
+                "--management-port=" + MANAGEMENT_PORT,
+                "--sql-port=" + SQL_PORT,
                 "-Dakkord.cluster.secret=" + SecuredSettings.CLUSTER_SECRET,
                 "-Dakkord.security.first-user.name=" + ADMIN,
                 "-Dakkord.security.first-user.password=" + PASSWORD,
@@ -85,6 +104,248 @@ class TenantsTest {
     static void stop() {
         if (asAdmin != null) asAdmin.close();
         if (node != null) node.close();
+    }
+
+    @Test
+    void twoTenantsAreRefusedEveryOperationOfEveryDoorOnEachOthersQueuesAndStreams() throws Exception {
+        try (Tenant ann = addTenant("ann", "bob");
+                Tenant bob = addTenant("bob", "ann");
+                Tenant admin = tenant(ADMIN)) {
+            List<Holding> ofAnn = ann.createHoldings();
+            List<Holding> ofBob = bob.createHoldings();
+            List<Holding> all = Stream.concat(ofAnn.stream(), ofBob.stream()).toList();
+            for (Holding each : all)
+                Eventually.holds(each + " has its message", PATIENCE, () -> messages(admin, each) == 1);
+
+            List<String> notRefused = new ArrayList<>(new Trespasses(bob, ann).tryAll(ofAnn));
+            notRefused.addAll(new Trespasses(ann, bob).tryAll(ofBob));
+
+            assertThat(notRefused).isEmpty();
+            for (String relay : List.of("ann-relay", "bob-relay"))
+                Eventually.holds(
+                        relay + " has passed on its dead letters",
+                        PATIENCE,
+                        () -> messages(admin, new Holding("/", relay, Holding.Kind.DURABLE, false)) == 0);
+            for (Holding each : all)
+                assertThat(messages(admin, each)).as("%s", each).isEqualTo(1);
+            for (Holding each : ofAnn)
+                if (each.kind() != Holding.Kind.STREAM)
+                    assertThat(describe(admin, each).getPolicy()).as("%s", each).isNotEqualTo("bob");
+            try (StompClient returned = ann.stomp("/").subscribe("/topic/ann.news", "id:news", "durable:true")) {
+                assertThat(returned.bodies(1)).containsExactly(ann.secret());
+            }
+            assertThat(ann.management("GET", "queues", ""))
+                    .contains("jms.shared.|ann-live", "jms.durable.|ann-kept", "ann-orders");
+        } finally {
+            for (String policy : List.of("ann", "bob")) run(ADMIN, "policy", "delete", policy);
+        }
+    }
+
+    /** The tenant has all rights in its own virtual host, and shares {@code /} with the documented rights for subscriptions and replies. */
+    private static Tenant addTenant(String name, String neighbour) throws Exception {
+        Tenant tenant = addAccount(name, "policymaker", name + "-host", "/");
+        for (String topics : List.of("vhost:" + name + "-host:*", "stomp.durable.*", "jms.*", "amq.gen-*", "mqtt-*"))
+            run(ADMIN, "acl", "allow", name, "all", "--topic=" + topics).succeeded();
+        run(ADMIN, "space", "rule", "deny", neighbour + "/#", "--for-user=" + name)
+                .succeeded();
+        return tenant;
+    }
+
+    private static QueueSummary describe(Tenant caller, Holding queue) throws Exception {
+        return caller.grpc()
+                .call(
+                        QueueAdminMethods.MEASURE,
+                        MeasureQueuesRequest.newBuilder()
+                                .addNames(queue.inCluster())
+                                .build())
+                .getQueues(0);
+    }
+
+    /** -1 if the queue is missing. */
+    private static long messages(Tenant caller, Holding holding) throws Exception {
+        if (holding.kind() == Holding.Kind.STREAM)
+            return asAdmin.values(holding.topic()).size();
+        QueueSummary queue = describe(caller, holding);
+        QueueStatistics counts = queue.getStatistics();
+        return queue.hasError()
+                ? -1
+                : counts.getReady() + counts.getHeld() + counts.getDelayed() + counts.getDeadLettersDue();
+    }
+
+    @Test
+    void aSubscriptionWithoutAnOwnerIsClosedUntilItsSubscriberReturns() throws Exception {
+        String queue = "stomp.durable.s|ledger.entries";
+        run(ADMIN, "queue", "create", queue).succeeded();
+        run(ADMIN, "exchange", "bind", "amq.topic", "--to-queue=" + queue, "--key=ledger.entries")
+                .succeeded();
+        for (String user : List.of("auditor", "deputy", "stranger")) addUser(user, "all", "stomp.durable.*");
+        for (String user : List.of("auditor", "deputy"))
+            run(ADMIN, "space", "rule", "allow", "ledger/#", "--for-user=" + user)
+                    .succeeded();
+        String[] subscription = {"destination:/topic/ledger.entries", "id:s", "durable:true"};
+        try (Tenant admin = tenant(ADMIN);
+                Tenant stranger = tenant("stranger");
+                StompClient unsubscriber = stranger.stomp("/");
+                StompClient auditor = tenant("auditor").stomp("/");
+                StompClient deputy = tenant("deputy").stomp("/")) {
+            admin.send("/", "amq.topic", "ledger.entries");
+            assertThat(refusal(stranger.amqp("/"), channel -> channel.basicGet(queue, true)))
+                    .startsWith("403");
+            assertThat(unsubscriber.request("UNSUBSCRIBE", "", subscription).header("code"))
+                    .isEqualTo("PERMISSION_DENIED");
+
+            assertThat(auditor.call("SUBSCRIBE", subscription).bodies(1)).containsExactly(admin.secret());
+
+            assertThat(deputy.request("SUBSCRIBE", "", subscription).header("message"))
+                    .contains("another user's");
+        }
+        run(ADMIN, "acl", "allow", "deputy", "read,create", "--topic=" + QueueName.topic(queue))
+                .succeeded();
+        tenant("deputy").stomp("/").call("SUBSCRIBE", subscription).close();
+    }
+
+    @Test
+    void aDurableSubscriptionToATopicIsItsSubscribersUntilItIsDeleted() throws Exception {
+        asAdmin.create("bulletins", 1, Map.of());
+        for (String user : List.of("first", "second")) {
+            addUser(user, "read", "bulletins");
+            run(ADMIN, "acl", "allow", user, "all", "--group=subscription:*").succeeded();
+        }
+        String[] subscription = {"destination:/log/bulletins", "id:s", "durable:true"};
+        try (StompClient first = tenant("first").stomp("/").call("SUBSCRIBE", subscription);
+                StompClient early = tenant("second").stomp("/");
+                StompClient late = tenant("second").stomp("/")) {
+            assertThat(early.request("SUBSCRIBE", "", subscription).header("code"))
+                    .isEqualTo("PERMISSION_DENIED");
+            run("second", "group", "delete", "subscription:s:/log/bulletins").refused("not authorized");
+
+            first.call("UNSUBSCRIBE", subscription);
+
+            late.call("SUBSCRIBE", subscription);
+        }
+    }
+
+    @Test
+    void permissionsCoverTheStreamsOfTheirVirtualHostAndNoPlainTopic() throws Exception {
+        asAdmin.create("payroll", 1, Map.of());
+        try (Tenant user = addAccount("streamer", "", "river", "/")) {
+            for (String host : List.of("river", "/")) {
+                Channel channel = user.amqp(host).createChannel();
+                declareStream(channel, "levels");
+                channel.queueBind("levels", "amq.direct", "level");
+                user.send(host, "", "levels");
+                user.send(host, "amq.direct", "level");
+                assertThat(readStream(channel, "levels").bodies(2)).containsOnly(user.secret());
+                String topic = QueueName.topic(QueueName.in(host, "levels"));
+                assertThat(user.kafka().values(topic)).hasSize(2);
+                run("streamer", "topic", "delete", topic).succeeded();
+            }
+            assertThat(refusal(user.amqp("/"), channel -> declareStream(channel, "payroll")))
+                    .startsWith("403");
+            assertThat(refusal(user.amqp("/"), channel -> readStream(channel, "payroll")))
+                    .matches("40[34].*");
+            assertThat(refusal(user.amqp("/"), channel -> declareStream(channel, QueueName.topic("vhost:river:next"))))
+                    .startsWith("403");
+        }
+    }
+
+    @Test
+    void aVirtualHostThatIsCreatedAgainHasNoStreamsOfTheFormerOne() throws Exception {
+        for (String host : List.of("inn", "inn-eu"))
+            run(ADMIN, "exchange", "vhost", "create", host).succeeded();
+        // Release 0.4.0 stored a stream as a plain topic of this name, without a setting.
+        List<String> old = Stream.of("vhost:inn:eu-guests", "vhost:inn-eu:guests", "vhost:inn-eu:guests:vip")
+                .map(QueueName::topic)
+                .toList();
+        for (String topic : old) asAdmin.create(topic, 1, Map.of());
+        try (Connection inn = amqp(ADMIN, "inn")) {
+            declareStream(inn.createChannel(), "rooms: all");
+        }
+
+        run(ADMIN, "exchange", "vhost", "delete", "inn").refused(old.get(2), "may be a stream");
+        run(ADMIN, "topic", "alter", old.get(2), "--config=akkord.stream=vhost:inn-eu:guests:vip")
+                .succeeded();
+        run(ADMIN, "exchange", "vhost", "delete", "inn").succeeded();
+
+        assertThat(asAdmin.admin.listTopics().names().get())
+                .filteredOn(topic -> topic.startsWith("vhost-inn-"))
+                .containsExactlyInAnyOrder(old.get(1), old.get(2));
+        asAdmin.create(old.get(0), 1, Map.of());
+        run(ADMIN, "exchange", "vhost", "create", "inn").refused("former virtual host");
+        run(ADMIN, "exchange", "vhost", "delete", "inn").succeeded();
+        run(ADMIN, "exchange", "vhost", "create", "inn").succeeded();
+    }
+
+    @Test
+    void noWayOfNamingADeadLetterOrAlternateExchangeSkipsTheRulesOfTheSpace() throws Exception {
+        try (Tenant user = addAccount("maker", "policymaker", "/")) {
+            run(ADMIN, "acl", "allow", "maker", "all", "--topic=maker-*").succeeded();
+            run(ADMIN, "acl", "allow", "maker", "write", "--topic=amq.topic").succeeded();
+            run(ADMIN, "space", "rule", "deny", "plant/#", "--for-user=maker").succeeded();
+            for (String key : List.of("dead-letter-exchange", "alternate-exchange"))
+                assertThat(user.management(
+                                "PUT",
+                                "policies/%2F/in",
+                                "{'pattern': '^maker-', 'definition': {'" + key + "': 'amq.topic'}}"))
+                        .contains("a rule denies publishing");
+            run("maker", "policy", "set", "out", "^amq.topic$", "alternate-exchange=maker-tap")
+                    .refused("a rule denies subscribing");
+            run("maker", "queue", "create", "maker-jobs", "--dead-letter-exchange=amq.topic")
+                    .refused("a rule denies publishing");
+            run("maker", "queue", "create", "maker-jobs").succeeded();
+            run("maker", "queue", "alter", "maker-jobs", "--dead-letter-exchange=amq.topic")
+                    .refused("a rule denies publishing");
+            QueueConfig bySettings = new QueueConfig(
+                    "maker-topic",
+                    QueueOptions.builder().deadLetterExchange("amq.topic").build());
+            assertThatThrownBy(() -> user.kafka().create("maker-topic", 1, bySettings.topicConfig()))
+                    .hasMessageContaining("not authorized");
+
+            run("maker", "policy", "set", "own", "^maker-", "dead-letter-exchange=amq.fanout")
+                    .succeeded();
+        }
+    }
+
+    @Test
+    void anImportedTopicPermissionAllowsOnlyItsRoutingKeys() throws Exception {
+        String definitions = """
+                {'users': [{'name': 'meter7', 'password': '%s', 'tags': []}],
+                 'permissions': [{'user': 'meter7', 'vhost': '/', 'configure': '.*', 'write': '.*', 'read': '.*'}],
+                 'topic_permissions': [{'user': 'meter7', 'vhost': '/', 'exchange': 'amq.topic', 'write': 'KEYS', 'read': 'KEYS'}]}
+                """.formatted(PASSWORD).replace("KEYS", "^meters\\\\.{username}\\\\.");
+        Path file = Files.writeString(folder.resolve("definitions.json"), definitions.replace('\'', '"'));
+        assertThat(run(ADMIN, "queue", "import", file.toString()).succeeded().out())
+                .contains("2 rules");
+        assertThat(tenant(ADMIN).management("POST", "definitions", definitions)).startsWith("20");
+
+        try (Tenant meter = tenant("meter7");
+                MqttSocket mqtt = meter.mqtt().connect(meter.mqttLogin("meter7"))) {
+            Channel channel = meter.amqp("/").createChannel();
+            String queue = channel.queueDeclare().getQueue();
+            channel.queueBind(queue, "amq.topic", "meters.meter7.#");
+            meter.send("/", "amq.topic", "meters.meter7.power");
+            assertThat(Rabbit.drain(channel, queue)).containsExactly(meter.secret());
+
+            assertThat(refusal(meter.amqp("/"), other -> other.queueBind(queue, "amq.topic", "meters.#")))
+                    .startsWith("403");
+            assertThatThrownBy(() -> meter.send("/", "amq.topic", "meters.meter8.power"))
+                    .hasStackTraceContaining("403");
+            assertThat(mqtt.trySubscribe("#", 1, Bytes.of()).reason()).contains("not authorized");
+            assertThat(mqtt.tryPublish("meters/meter8/power", "0", Bytes.of()).reason())
+                    .contains("not authorized");
+        }
+    }
+
+    private static void declareStream(Channel channel, String stream) throws IOException {
+        channel.queueDeclare(stream, true, false, false, Map.of("x-queue-type", "stream"));
+    }
+
+    private static Rabbit.Inbox readStream(Channel channel, String stream) throws IOException {
+        BlockingQueue<Delivery> messages = new LinkedBlockingQueue<>();
+        channel.basicQos(10);
+        String tag = channel.basicConsume(
+                stream, false, Map.of("x-stream-offset", "first"), (own, message) -> messages.add(message), own -> {});
+        return new Rabbit.Inbox(tag, messages, new CompletableFuture<>());
     }
 
     @Test
@@ -183,6 +444,13 @@ class TenantsTest {
             assertThat(lost.tryConnect("host:staging", "login:" + ADMIN, "passcode:" + PASSWORD)
                             .header("message"))
                     .contains("no virtual host");
+            for (String ownName : List.of("localhost", "127.0.0.1", "broker.default.svc"))
+                stomp(ownName).close();
+
+            shop.call("BEGIN", "transaction:t")
+                    .send("/queue/tills", "committed", "transaction:t")
+                    .call("COMMIT", "transaction:t");
+            assertThat(Rabbit.drain(byAmqp.createChannel(), "tills")).containsExactly("committed");
         }
     }
 
@@ -278,7 +546,9 @@ class TenantsTest {
         run(ADMIN, "copied".getBytes(UTF_8), "produce", "mirrored").succeeded();
         Path login = Files.writeString(
                 folder.resolve("source.properties"),
-                login(ADMIN).entrySet().stream().map(Object::toString).collect(Collectors.joining("\n")));
+                Tenant.kafkaLogin(ADMIN).entrySet().stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining("\n")));
         try (RunningNode target = RunningNode.start(
                         folder.resolve("target"), "-Dakkord.cluster.secret=" + SecuredSettings.CLUSTER_SECRET);
                 ClusterContents copies = new ClusterContents(target.kafkaServer())) {
@@ -348,17 +618,26 @@ class TenantsTest {
     }
 
     private static ClusterContents kafka(String user) {
-        return new ClusterContents(node.kafkaServer(), login(user));
+        return new ClusterContents(node.kafkaServer(), Tenant.kafkaLogin(user));
     }
 
-    private static Map<String, String> login(String user) {
-        return Map.of(
-                "security.protocol",
-                "SASL_PLAINTEXT",
-                "sasl.mechanism",
-                "SCRAM-SHA-512",
-                "sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
-                        .formatted(user, PASSWORD));
+    private static Tenant tenant(String name) {
+        return new Tenant(name, new Tenant.Doors(node, AMQP_PORT, STOMP_PORT, MQTT_PORT, MANAGEMENT_PORT, SQL_PORT));
+    }
+
+    /** Adds a user with the permissions {@code .*} in the virtual hosts, which it creates. */
+    private static Tenant addAccount(String name, String tags, String... hosts) throws Exception {
+        Tenant admin = tenant(ADMIN);
+        assertThat(admin.management("PUT", "users/" + name, "{'password': '" + PASSWORD + "', 'tags': '" + tags + "'}"))
+                .startsWith("201");
+        for (String host : hosts) {
+            run(ADMIN, "exchange", "vhost", "create", host).succeeded();
+            assertThat(admin.management(
+                            "PUT",
+                            "permissions/" + Tenant.escaped(host) + "/" + name,
+                            "{'configure': '.*', 'write': '.*', 'read': '.*'}"))
+                    .startsWith("201");
+        }
+        return tenant(name);
     }
 }
