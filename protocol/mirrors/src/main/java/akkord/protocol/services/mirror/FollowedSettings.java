@@ -8,6 +8,7 @@ import akkord.protocol.config.TieredTopics;
 import akkord.protocol.config.TopicConfigSchema;
 import akkord.protocol.controller.ControllerCommand;
 import akkord.protocol.metadata.MirrorImage;
+import akkord.protocol.queue.StreamName;
 import akkord.protocol.services.mirror.source.SourceCalls;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ final class FollowedSettings {
             "message.timestamp.before.max.ms",
             "message.timestamp.after.max.ms",
             "akkord.topic.retention.bytes",
+            StreamName.KEY,
             RoutingSettings.BY,
             RoutingSettings.VALUES);
 
