@@ -231,9 +231,8 @@ class QueueAdminTest {
         first.run("backup", backup.toString()).succeeded();
         first.run("topic", "delete", "spread").succeeded();
         first.run("user", "remove", "saved-user").succeeded();
-        first.run("acl", "remove", "saved-user", "read", "--topic=spread").succeeded();
-        first.run("quota", "remove", "--for-user=saved-user", "producer_byte_rate")
-                .succeeded();
+        for (String what : List.of("acl", "quota"))
+            assertThat(first.run(what, "list").out()).doesNotContain("saved-user");
 
         assertThat(first.run("restore", backup.toString()).succeeded().err())
                 .contains("1 user, 1 ACL and 1 quota", "--security");

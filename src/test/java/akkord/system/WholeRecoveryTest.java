@@ -22,8 +22,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
@@ -98,6 +100,7 @@ class WholeRecoveryTest {
         int stompPort = Ports.free();
         String[] options = {
             store,
+            "-Dakkord.security.audit-topic=true",
             "-Dakkord.store.snapshot-interval=5s",
             "-Dakkord.store.upload-wait-max=1s",
             "-Dakkord.store.claim-interval=2s"
@@ -130,6 +133,8 @@ class WholeRecoveryTest {
                     PATIENCE,
                     () -> source.lines("copied").size() == 2
                             && source.lines("ledger").size() == 2);
+            Eventually.holds("the audit topic has the creation of ledger", PATIENCE, () -> !creationsOfLedger(source)
+                    .isEmpty());
             expected.putAll(contents(source));
 
             run(first, "backup", backup);
@@ -264,6 +269,7 @@ class WholeRecoveryTest {
                             .map(record -> record.offset() + " " + ClusterContents.line(record))
                             .sorted()
                             .toList());
+        contents.put("audit events", creationsOfLedger(cluster));
         contents.put("topics", cluster.admin.listTopics().names().get());
         contents.put("offsets", cluster.committed("auditors"));
         contents.put("settings of nodes", cluster.config(ConfigResource.Type.BROKER, ""));
@@ -271,6 +277,13 @@ class WholeRecoveryTest {
         Map<String, String> ofJobs = cluster.config(ConfigResource.Type.TOPIC, "jobs");
         contents.put("settings of a topic", List.of(ofJobs.get("retention.ms"), ofJobs.get("flush.messages")));
         return contents;
+    }
+
+    /** A set, because a write that is interrupted may be repeated. */
+    private static Set<String> creationsOfLedger(ClusterContents cluster) {
+        return cluster.values("__audit_log").stream()
+                .filter(event -> event.contains("CreateTopics") && event.contains("name='ledger'"))
+                .collect(Collectors.toSet());
     }
 
     private void check(RunningNode node, LevelFourData.Doors doors) throws Exception {

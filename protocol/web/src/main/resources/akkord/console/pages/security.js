@@ -46,7 +46,7 @@ function Users() {
 }
 
 const deleteUser = (name) => open(html`
-  <${Deletion} noun="user" name=${name} loss="its password, but not its ACLs and quotas" onDelete=${() => call('Security/RemoveUser', { name })} />`);
+  <${Deletion} noun="user" name=${name} loss="its password, ACLs, roles, groups and quotas" onDelete=${() => call('Security/RemoveUser', { name })} />`);
 
 const USERS = [
   { title: 'User', of: (user) => user.name, show: (name) => html`<b><bdi>${name}</bdi></b>` },

@@ -2,6 +2,7 @@ package akkord.protocol.services.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import akkord.protocol.config.PrivateFiles;
 import akkord.protocol.security.authorization.AuditEvent;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Strings;
@@ -60,7 +61,7 @@ final class AuditSpool {
 
     /** Reads the events that an earlier process has left in the folder. */
     AuditSpool(Path folder, long bytesPerKindMax) throws IOException {
-        this.folder = Files.createDirectories(folder);
+        this.folder = PrivateFiles.createFolders(folder);
         this.bytesPerKindMax = bytesPerKindMax;
         try (Stream<Path> files = Files.list(folder)) {
             for (Path left : files.sorted().toList()) {
