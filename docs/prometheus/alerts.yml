@@ -191,4 +191,4 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "The live query {{ $labels.query }} keeps leaving out late or unreadable records."
+          summary: "The live query {{ $labels.query }} keeps skipping late or unreadable records. SHOW LIVE QUERIES names the topic that has them."

@@ -7,9 +7,12 @@ async function run(statement) {
   await page.keyboard.press('Control+Enter');
 }
 
-step('a query shows its rows, its notices and a plot, and its address runs it again', async () => {
+step('a query fails at a bad value, a lenient one shows its rows, its notices and a plot, and its address runs it again', async () => {
   await visit('sql');
   await run('SELECT item, price FROM sales ORDER BY price');
+  await see('at offset 2 has a field "price"', page.getByRole('alert'));
+  await page.getByRole('checkbox', { name: 'Lenient' }).check();
+  await press('Run');
   await see('3 rows in', region('Result'));
   await see('1 record of "sales" has a field "price"');
   await page.getByRole('img', { name: 'price as bars' }).waitFor();

@@ -20,6 +20,7 @@ import akkord.system.kafka.Ran;
 import akkord.system.monitor.Browser;
 import akkord.system.security.SecuredSettings;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.io.MoreFiles;
 import com.typesafe.config.ConfigFactory;
 import java.io.File;
@@ -581,10 +582,22 @@ class IcebergTablesTest {
         assertThat(sql("EXPLAIN " + query.formatted("true"))).contains("come from its Iceberg table");
         assertThat(sql("EXPLAIN " + ofLog)).doesNotContain("come from its Iceberg table");
         assertThat(sql(query.formatted("true"))).isEqualTo(sql(ofLog));
+        assertThat(failsUnlessLenient(query.formatted("true"))).isEqualTo(failsUnlessLenient(ofLog));
+    }
+
+    private static boolean failsUnlessLenient(String statement) throws Exception {
+        return post("/sql", "application/sql", statement).body().contains("\"sqlstate\"");
     }
 
     private static String sql(String statement) throws Exception {
-        HttpResponse<String> response = post("/sql", "application/sql", statement);
+        HttpResponse<String> response = post(
+                "/sql",
+                "application/json",
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("statement", statement)
+                        .put("lenient", true)
+                        .toString());
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return response.body().strip();
     }

@@ -49,6 +49,7 @@ class ColumnTypesTest {
         assertThat(Rows.of(sql, first)).containsExactly("2.5|2.5|5|x5|2");
         node.write(Collections.nCopies(10, ProducerRecord.of("halves", "{\"price\":7.5,\"v\":\"broken\"}")));
         assertThat(Rows.of(sql, first)).containsExactly("2.5|2.5|5|x5|2");
+        Rows.run(sql, "SET lenient = on");
         assertThat(Rows.of(sql, "SELECT max(v) FROM halves")).containsExactly("100");
     }
 
@@ -110,6 +111,9 @@ class ColumnTypesTest {
                         "{'name':'total','aliases':['amount'],'type':'long'},{'name':'currency','type':'string','default':'EUR'}"),
                 "{'total':20,'currency':'CHF'}");
         assertThat(Rows.of(sql, "SELECT total, currency FROM payments")).containsExactly("10|EUR", "20|CHF");
+        assertThat(Rows.error(sql, "SELECT sum(amount) FROM payments").getMessage())
+                .contains("renamed");
+        Rows.run(sql, "SET lenient = on");
         assertThat(Rows.of(sql, "SELECT coalesce(total, amount) FROM payments")).containsExactly("10", "20");
         assertThat(Rows.warnings(sql, "SELECT amount FROM payments"))
                 .singleElement()
@@ -137,7 +141,7 @@ class ColumnTypesTest {
     }
 
     @Test
-    void aDecimalKeepsItsDigitsOrGetsANotice() throws Exception {
+    void aDecimalIsRoundedOnlyInALenientSession() throws Exception {
         String digits = "1.123456789012345678";
         node.topic("balances", "{'b':N,'after':{'balance':N,'all':[N,'x']}}".replace("N", digits));
         assertThat(
@@ -149,6 +153,10 @@ class ColumnTypesTest {
                 .containsExactly(digits + "|" + digits, "x|x");
         assertThat(Rows.of(sql, "SELECT e.value FROM balances, json_each(after) e WHERE key = 'balance'"))
                 .containsExactly(digits);
+        assertThat(Rows.error(sql, "SELECT (after->>'balance')::numeric FROM balances")
+                        .getMessage())
+                .contains("name a scale");
+        Rows.run(sql, "SET lenient = on");
         assertThat(Rows.warnings(sql, "SELECT (after->>'balance')::numeric FROM balances"))
                 .singleElement()
                 .asString()
@@ -161,13 +169,12 @@ class ColumnTypesTest {
     }
 
     @Test
-    void aQuotedNameFindsItsFieldAndSecondsGetANotice() throws Exception {
+    void aQuotedNameFindsItsFieldAndSecondsAreNoValidTime() throws Exception {
         node.topic("cased", "{'ID':1,'id':2,'t':1767225600}");
         assertThat(Rows.of(sql, "SELECT \"ID\", \"id\", id, c.\"id\" FROM (SELECT * FROM cased) c WHERE \"id\" = 2"))
                 .containsExactly("1|2|2|2");
-        assertThat(Rows.warnings(sql, "SELECT count(*) FROM tumble(cased, t, interval '1 hour')"))
-                .singleElement()
-                .asString()
+        assertThat(Rows.error(sql, "SELECT count(*) FROM tumble(cased, t, interval '1 hour')")
+                        .getMessage())
                 .contains("to_timestamp");
     }
 
@@ -196,7 +203,7 @@ class ColumnTypesTest {
             Path file = Files.write(
                     folder.resolve("q.sql"), "SELECT ascii('ü') AS u, '=1+1' AS f, -1 AS n\r\n".getBytes(charset));
             assertThat(node.process
-                            .run("sql", "--file=" + file, "--output=csv")
+                            .run("sql", "--file=" + file, "--output=spreadsheet")
                             .succeeded()
                             .out())
                     .isEqualTo("u,f,n\n252,'=1+1,-1\n");

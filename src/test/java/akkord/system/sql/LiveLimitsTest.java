@@ -99,7 +99,7 @@ class LiveLimitsTest {
                 producer.send(new ProducerRecord<>("t", "x".repeat(mebibytes << 20)))
                         .get();
             producer.send(new ProducerRecord<>("t", "{\"n\":2000000000}")).get();
-            assertThat(Rows.error(sql, "SUBSCRIBE WITH (start = 'earliest') " + GREEDY)
+            assertThat(Rows.error(sql, "SUBSCRIBE WITH (start = 'earliest', lenient = 'on') " + GREEDY)
                             .getMessage())
                     .contains("memory-max");
             Eventually.holds("the record is skipped", WITHIN, () -> Rows.of(sql, "SELECT count(*) FROM skipped")
@@ -130,7 +130,7 @@ class LiveLimitsTest {
         Rows.run(
                 subscriber,
                 "DECLARE " + cursor
-                        + " CURSOR FOR SUBSCRIBE WITH (start = 'earliest', lateness = '0 ms', idle = '1 hour') "
+                        + " CURSOR FOR SUBSCRIBE WITH (start = 'earliest', lateness = '0 ms', idle = '1 hour', lenient = 'on') "
                         + select);
     }
 

@@ -19,8 +19,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
@@ -84,14 +87,14 @@ class LiveQueriesTest {
                 sql,
                 "CREATE LIVE QUERY call_sessions WITH (lateness = '0 s', idle = '1 hour', key = 'first') AS"
                         + " SELECT min(t) AS first, count(*) FROM session(calls, t, interval '5 minutes') GROUP BY window_end");
-        awaitStatus("call_sessions", "|0|1|0|2|");
+        awaitStatus("call_sessions", "|0|1|0|1|");
         write("calls", "{'t':840000}");
-        awaitStatus("call_sessions", "|0|1|1|2|");
+        awaitStatus("call_sessions", "|0|1|1|1|");
 
         killNamedQueries();
         write("calls", "{'t':9000000}");
 
-        awaitStatus("call_sessions", "|0|2|1|2|");
+        awaitStatus("call_sessions", "|0|2|1|1|");
         Eventually.holds(
                 "both are visible",
                 WITHIN,
@@ -122,7 +125,9 @@ class LiveQueriesTest {
     @Test
     void aFewValuesOfAnotherKindDoNotChangeTheTypeOfARunningQuerysColumn() throws Exception {
         node.topic("levels", "{'n':1}");
-        Rows.run(sql, "BEGIN; DECLARE c CURSOR FOR SUBSCRIBE SELECT 2 * n FROM levels WHERE n > 0");
+        Rows.run(
+                sql,
+                "BEGIN; DECLARE c CURSOR FOR SUBSCRIBE WITH (lenient = 'on') SELECT 2 * n FROM levels WHERE n > 0");
 
         write("levels", "{'n':'low'}", "{'n':'high'}", "{'n':'off'}", "{'n':2}");
 
@@ -252,6 +257,62 @@ class LiveQueriesTest {
         }
         awaitStatus("pages", "|pages|0|2|");
         Rows.run(sql, "DROP LIVE QUERY pages");
+    }
+
+    @Test
+    void aSkippedRecordIsKeptUntilItIsRetriedOrTheQueryIsDropped() throws Exception {
+        node.topic("takings", "{'amount':10}", "{'amount':'100'}", "{'amount':70}");
+        Rows.run(sql, "CREATE LIVE QUERY till AS SELECT sum(amount) AS total FROM takings");
+        awaitRows("SELECT total FROM till", "80");
+        String errors = Rows.of(sql.createStatement().executeQuery("DESCRIBE LIVE QUERY till"), "errors_topic")
+                .get(0);
+        assertThat(Rows.of(sql, "SELECT _value, _headers->>'akkord-source', _headers->>'akkord-error' FROM " + errors))
+                .containsExactly(
+                        "{\"amount\":\"100\"}|takings/0/1|it has a field \"amount\" that is not of the type bigint");
+        assertThat(Rows.warnings(sql, "DESCRIBE LIVE QUERY till"))
+                .anyMatch(notice -> notice.contains(errors) && notice.contains("RETRY LIVE QUERY"));
+
+        Rows.run(sql, "CREATE TABLE takings (amount bigint); ALTER LIVE QUERY till");
+        Rows.run(sql, "RETRY LIVE QUERY till; RETRY LIVE QUERY till");
+        awaitRows("SELECT total FROM till", "180");
+        Rows.run(sql, "RETRY LIVE QUERY till");
+        killNamedQueries();
+        write("takings", "{'amount':1}");
+
+        awaitRows("SELECT total FROM till", "181");
+        assertThat(Rows.of(sql, "SELECT count(*) FROM takings")).containsExactly("4");
+        Rows.run(sql, "DROP LIVE QUERY till");
+        assertThat(Rows.of(sql, "SHOW TABLES")).doesNotContain(errors);
+    }
+
+    @Test
+    void queriesThatAreCreatedAtOnceAllExistAndARefusedOneLeavesNoTopic() throws Exception {
+        node.topic("beats", "{'n':1}");
+        List<String> names = List.of("beat_1", "beat_2", "beat_3", "beat_4", "beat_5", "beat_6", "beat_6");
+        List<CompletableFuture<String>> states = new ArrayList<>();
+        for (String name : names) {
+            String create =
+                    "CREATE LIVE QUERY " + name + " INTO beat_target_" + states.size() + " AS SELECT sum(n) FROM beats";
+            states.add(CompletableFuture.supplyAsync(
+                    () -> {
+                        try (Connection own = node.connect("")) {
+                            Rows.run(own, create);
+                            return "created";
+                        } catch (SQLException refused) {
+                            return refused.getSQLState();
+                        }
+                    },
+                    task -> new Thread(task).start()));
+        }
+
+        assertThat(states)
+                .map(CompletableFuture::join)
+                .containsOnly("created", "42710")
+                .containsOnlyOnce("42710");
+        assertThat(Rows.of(sql, "SHOW TABLES"))
+                .filteredOn(topic -> topic.startsWith("beat_"))
+                .hasSize(12);
+        for (String name : Set.copyOf(names)) Rows.run(sql, "DROP LIVE QUERY " + name);
     }
 
     @Test

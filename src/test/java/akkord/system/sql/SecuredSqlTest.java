@@ -223,6 +223,55 @@ class SecuredSqlTest {
     }
 
     @Test
+    void theSkippedRecordsOfAQueryAreOpenOnlyToTheReadersOfItsTopics() throws Exception {
+        try (Connection sql = clerk();
+                Admin admin = Admin.create(secured.admin(node.kafkaServer()))) {
+            admin.createTopics(List.of(new NewTopic("tips", 1, (short) 1), new NewTopic("tip_list", 1, (short) 1)))
+                    .all()
+                    .get();
+            SecuredSettings.addUser(admin, "guest", PASSWORD);
+            List<AclBinding> rights = List.of(
+                    clerkMay(AclOperation.READ, "tips"),
+                    clerkMay(AclOperation.WRITE, "tip_list"),
+                    guestMay(AclPermissionType.ALLOW, "*"),
+                    guestMay(AclPermissionType.DENY, "tips"));
+            admin.createAcls(rights).all().get();
+            for (String value : List.of("{\"n\":1}", "{\"n\":\"secret\"}"))
+                producer.send(new ProducerRecord<>("tips", value)).get();
+            Rows.run(sql, "CREATE LIVE QUERY tip_list AS SELECT n FROM tips");
+            Eventually.holds("it has skipped a record", WITHIN, () -> Rows.of(sql, "DESCRIBE LIVE QUERY tip_list")
+                    .get(0)
+                    .contains("|tip_list|0|1|0|1|"));
+            String errors = Rows.of(sql.createStatement().executeQuery("DESCRIBE LIVE QUERY tip_list"), "errors_topic")
+                    .get(0);
+
+            assertThat(Rows.of(sql, "SELECT n FROM " + errors)).containsExactly("secret");
+            try (Connection guest = connect("user=guest&password=" + PASSWORD)) {
+                assertThat(Rows.of(guest, "SELECT count(*) FROM sales")).containsExactly("1");
+                for (String statement : List.of(
+                        "SELECT * FROM " + errors, "SUBSCRIBE SELECT * FROM " + errors, "RETRY LIVE QUERY tip_list"))
+                    assertThat(Rows.error(guest, statement).getSQLState())
+                            .as(statement)
+                            .isEqualTo("42501");
+            }
+            Rows.run(sql, "ALTER LIVE QUERY tip_list WITH (lenient = 'on'); RETRY LIVE QUERY tip_list");
+            Eventually.holds("it has retried the record", WITHIN, () -> Rows.of(sql, "DESCRIBE LIVE QUERY tip_list")
+                    .get(0)
+                    .contains("|tip_list|0|2|"));
+            Rows.run(sql, "DROP LIVE QUERY tip_list");
+            admin.deleteAcls(rights.stream().map(AclBinding::toFilter).toList())
+                    .all()
+                    .get();
+        }
+    }
+
+    private static AclBinding guestMay(AclPermissionType permission, String topic) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry("User:guest", "*", AclOperation.READ, permission));
+    }
+
+    @Test
     @Tag("faults")
     void psqlLogsInWithScramOverTls() {
         Debian.needs("postgresql-client", "/usr/bin/psql");

@@ -50,7 +50,7 @@ class SqlCommandAndHttpTest {
 
     @Test
     void theCommandPrintsATableCsvOrJsonAndItsNoticesApart() {
-        Outcome table = node.process.run("sql", QUERY).succeeded();
+        Outcome table = node.process.run("sql", "--lenient", QUERY).succeeded();
         assertThat(table.out()).isEqualTo("""
                 item        price  extra
                 ----------  -----  ---------
@@ -60,7 +60,7 @@ class SqlCommandAndHttpTest {
                 """);
         assertThat(table.err()).contains("1 record of \"sales\" has a field \"price\"");
         assertThat(node.process
-                        .run("sql", QUERY + " WHERE price < $1", "--parameter=3", "--output=csv")
+                        .run("sql", QUERY + " WHERE price < $1", "--parameter=3", "--lenient", "--output=csv")
                         .succeeded()
                         .out())
                 .isEqualTo("item,price,extra\n\"tea, green\",2.5,\"{\"\"a\"\":[1]}\"\n");
@@ -69,6 +69,37 @@ class SqlCommandAndHttpTest {
                         .succeeded()
                         .out())
                 .isEqualTo("{\"item\":\"tea, green\",\"price\":2.5,\"extra\":{\"a\":[1]}}\n{\"s\":\";\"}\n");
+    }
+
+    @Test
+    void aBadValueFailsTheCommandAndAnHttpRequest() throws Exception {
+        String sum = "SELECT sum(price) FROM sales";
+        Outcome failed = node.process.run("sql", sum);
+        assertThat(failed.exitCode()).isEqualTo(1);
+        assertThat(failed.out()).isEmpty();
+        assertThat(failed.err()).contains("at offset 2", "CREATE TABLE", "--lenient");
+        assertThat(node.process
+                        .run("sql", "SET lenient = on; " + sum, "--output=csv")
+                        .succeeded()
+                        .out())
+                .isEqualTo("sum\n12.5\n");
+
+        HttpResponse<String> refused = post("application/sql", "*/*", sum);
+        assertThat(refused.body())
+                .contains("\"sqlstate\":\"22000\"", "at offset 2")
+                .doesNotContain("12.5");
+    }
+
+    @Test
+    void csvHasTheValuesUnchangedUnlessItIsForASpreadsheet() {
+        String formula = "SELECT '=1+1' AS f, '+41 31' AS phone, -1 AS n";
+        assertThat(node.process.run("sql", formula, "--output=csv").succeeded().out())
+                .isEqualTo("f,phone,n\n=1+1,+41 31,-1\n");
+        assertThat(node.process
+                        .run("sql", formula, "--output=spreadsheet")
+                        .succeeded()
+                        .out())
+                .isEqualTo("f,phone,n\n'=1+1,'+41 31,-1\n");
     }
 
     @Test
@@ -87,7 +118,7 @@ class SqlCommandAndHttpTest {
 
     @Test
     void httpReturnsOneObjectOrEvents() throws Exception {
-        String request = "{\"statement\":\"" + QUERY + " WHERE price < $1\",\"parameters\":[3]}";
+        String request = "{\"statement\":\"" + QUERY + " WHERE price < $1\",\"parameters\":[3],\"lenient\":true}";
         JsonNode result = new ObjectMapper()
                 .readTree(post("application/json", "*/*", request).body());
         assertThat(result.path("rows")).hasToString("[[\"tea, green\",2.5,{\"a\":[1]}]]");

@@ -74,11 +74,17 @@ class TopicTablesTest {
     }
 
     @Test
-    void valuesThatDoNotFitAreCountedAndNeverDropped() throws Exception {
+    void valuesThatDoNotFitFailAStatementOrAreCountedInALenientSession() throws Exception {
         node.topic("bad", "{'n':1}", "{'n':2}", "{'n':'three'}", "{'n':4", "[5]", "{'n':6} x");
         node.write(List.of(
                 ProducerRecord.of("bad", new byte[] {'{', (byte) 0xFF, '}'}), ProducerRecord.tombstone("bad", "k")));
 
+        assertThat(Rows.error(sql, "SELECT sum(n) FROM bad")).satisfies(error -> {
+            assertThat(error.getSQLState()).isEqualTo("22000");
+            assertThat(error.getMessage()).contains("\"bad\" in partition 0 at offset 2");
+            assertThat(error.getHint()).contains("CREATE TABLE", "SET lenient = on");
+        });
+        Rows.run(sql, "SET lenient = on");
         assertThat(Rows.of(sql, "SELECT count(*), count(n), sum(n) FROM bad")).containsExactly("8|2|3");
         assertThat(Rows.warnings(sql, "SELECT a.n + b.n FROM bad a, bad b"))
                 .satisfiesExactly(
@@ -159,6 +165,8 @@ class TopicTablesTest {
                         "--value-schema=arrivals-value")
                 .succeeded();
 
+        assertThat(Rows.error(sql, "SELECT at FROM arrivals").getMessage()).contains("offset 1");
+        Rows.run(sql, "SET lenient = on");
         assertThat(Rows.of(sql, "SELECT at, id FROM arrivals"))
                 .containsExactly("2026-03-01 11:00:00+00|123e4567-e89b-12d3-a456-426614174000", "null|null");
         assertThat(Rows.warnings(sql, "SELECT at, id FROM arrivals"))
@@ -255,6 +263,7 @@ class TopicTablesTest {
     /** Every record but the wanted ones is bad, so the count of bad records shows how many were read. */
     @Test
     void rangesAndKeysAreNotScannedButLookedUp() throws Exception {
+        Rows.run(sql, "SET lenient = on");
         node.create("ranged", 2);
         node.write(IntStream.range(0, 400)
                 .mapToObj(i -> ProducerRecord.of("ranged", i == 100 ? "{\"n\":1}" : "bad")

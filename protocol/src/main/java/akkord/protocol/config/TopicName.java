@@ -13,6 +13,9 @@ public final class TopicName {
     /** The internal topic of named live queries. Its records say with whose rights a query runs, so no ACL opens it. */
     public static final String LIVE_QUERIES = "__live_queries";
 
+    /** Begins the names of the topics in which live queries keep the records that they could not use. */
+    public static final String LIVE_ERRORS_PREFIX = "__errors_";
+
     /** The audit log, if {@code akkord.security.audit-topic} is on. */
     public static final String AUDIT_LOG = "__audit_log";
 

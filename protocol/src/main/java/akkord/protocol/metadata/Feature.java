@@ -41,6 +41,7 @@ public enum Feature {
     QUERY_OPTIONS(4, "queries that ignore case or include uncommitted records"),
     LIVE_QUERIES(4, "named live queries"),
     SQL_TABLES(5, "declared columns, views, and live queries that keep a table or are altered"),
+    LIVE_QUERY_ERRORS(6, "live queries that keep and retry the records that they cannot use"),
     ICEBERG_TABLES(5, "topics as Iceberg tables"),
     MQTT(4, "MQTT"),
     LARGE_GROUP_MESSAGES(5, "requests and responses of groups that exceed one message between nodes"),

@@ -89,6 +89,7 @@ public record AclSubject(
                 && (resource.name().equals(TopicName.MQTT_STATE)
                         || resource.name().equals(TopicName.MQTT_RETAINED)
                         || resource.name().equals(TopicName.AUDIT_LOG)
+                        || resource.name().startsWith(TopicName.LIVE_ERRORS_PREFIX)
                         || resource.name().startsWith(TopicName.MQTT_SHARE_PREFIX));
     }
 

@@ -37,6 +37,8 @@ CREATE MACRO pg_text(value) AS CASE WHEN regexp_matches(pg_known_type(value), '^
     THEN akkord_to_text(pg_parts(value), pg_zone_and_type(value)) ELSE CAST(value AS VARCHAR) END;
 CREATE MACRO pg_json_number_text(value) AS regexp_replace(CAST(value AS VARCHAR), '\.0*$|(\.\d*[1-9])0+$', '\1');
 -- The CASE is inside the call, since DuckDB may evaluate a branch for a constant column while it plans.
+CREATE MACRO pg_checked(value, bad_values, field, handle) AS
+    CASE WHEN contains(bad_values, field) THEN CASE WHEN akkord_fail(bad_values, handle) IS NULL THEN value END ELSE value END;
 CREATE MACRO pg_count_rounded(value, counter) AS coalesce(akkord_rounded(
     CASE WHEN regexp_matches(CAST(value AS VARCHAR), '\.\d{12}0*[1-9]|[eE]-(1[3-9]|[2-9]\d|\d{3})')
     THEN CAST(value AS VARCHAR) END, counter), CAST(value AS VARCHAR));

@@ -14,17 +14,17 @@ const LIVE_ROWS_MAX = 500;
 const quoted = (name) => (/^[a-z_][a-z0-9_]*$/.test(name) ? name : `"${name}"`);
 
 /** Runs the statement whenever `turn` changes. Of a live query it keeps the newest rows, of others the first. */
-function useStatement(statement, turn, isStopped) {
+function useStatement(statement, lenient, turn, isStopped) {
   const [result, setResult] = useState();
   useTask(async (signal) => {
     if (isStopped || !statement) return setResult((before) => (statement ? before && { ...before, isRunning: false } : undefined));
     const started = performance.now();
-    let state = { columns: [], rows: [], notices: [], received: 0, isRunning: true };
+    let state = { columns: [], rows: [], notices: [], received: 0, isRunning: true, lenient };
     const show = (change) => signal.aborted || setResult(state = { ...state, ...change, ms: performance.now() - started });
     show({});
     try {
       const timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-      for await (const { columns, rows, progress, notice, done, error } of stream('Sql/Execute', { statement, timeZone }, signal)) {
+      for await (const { columns, rows, progress, notice, done, error } of stream('Sql/Execute', { statement, timeZone, lenient }, signal)) {
         if (columns) show({ columns: columns.columns, isLive: columns.live, rows: [] });
         if (progress) show({ progress });
         if (notice) show({ notices: [...state.notices.slice(-9), notice.message] });
@@ -38,7 +38,7 @@ function useStatement(statement, turn, isStopped) {
     } catch (error) {
       return show({ error, isRunning: false });
     }
-  }, [statement, turn, isStopped]);
+  }, [statement, lenient, turn, isStopped]);
   return result;
 }
 
@@ -92,28 +92,31 @@ function Result({ result, statement }) {
 
 export function Sql({ query }) {
   const statement = query.q ?? '';
+  const lenient = query.lenient === 'on';
   const editor = useRef();
+  const leniency = useRef();
   const [turn, setTurn] = useState(0);
   // A link must not change anything, so other statements wait for the button.
   const [asked, setAsked] = useState();
   const [stopped, setStopped] = useState();
   const mayRun = asked === statement || /^\s*(select|with|values|subscribe|show|describe)\b/i.test(statement);
-  const result = useStatement(mayRun ? statement : '', turn, stopped === statement);
+  const result = useStatement(mayRun ? statement : '', lenient, turn, stopped === statement);
   const topics = usePoll('Topics/List', {}, 30000).data?.topics ?? [];
   // Before the paint: a later effect would overwrite text that has been entered meanwhile.
   useLayoutEffect(() => {
     editor.current.value = statement;
-  }, [statement]);
+    leniency.current.checked = lenient;
+  }, [statement, lenient]);
 
-  function run(text) {
+  function run(text, isLenient) {
     setAsked(text);
     setStopped();
-    if (text === statement) setTurn(turn + 1);
-    else go(`${link('sql')}?${new URLSearchParams({ q: text })}`);
+    if (text === statement && isLenient === lenient) setTurn(turn + 1);
+    else go(`${link('sql')}?${new URLSearchParams({ q: text, ...(isLenient && { lenient: 'on' }) })}`);
   }
   function submit(event) {
     event.preventDefault();
-    run(editor.current.value.trim());
+    run(editor.current.value.trim(), leniency.current.checked);
   }
   return html`
     <${Heading} title="SQL" note="Each topic is a table, and latest.NAME has the last value of each key." />
@@ -124,10 +127,11 @@ export function Sql({ query }) {
       <div class="row">
         <button class="primary" aria-keyshortcuts="Control+Enter">Run</button>
         <button type="button" disabled=${!result?.isRunning} onClick=${() => setStopped(statement)}>Stop</button>
-        <select aria-label="Look at a topic" value="" onChange=${(event) => run(`SELECT * FROM ${quoted(event.target.value)} LIMIT 100`)}>
+        <select aria-label="Look at a topic" value="" onChange=${(event) => run(`SELECT * FROM ${quoted(event.target.value)} LIMIT 100`, leniency.current.checked)}>
           <option value="" disabled>Look at a topic…</option>
           ${topics.slice(0, 1000).map(({ name }) => html`<option value=${name}>${name}</option>`)}
         </select>
+        <label class="row" title="Reads a value that does not fit its column as NULL, instead of failing"><input ref=${leniency} type="checkbox" />Lenient</label>
         <small>Ctrl Enter runs the statement.</small>
       </div>
     </form>

@@ -30,10 +30,10 @@ const FORMATS = {
 };
 
 /** Runs the statement again, for the rows beyond those of the page. Gives no file unless it has them all. */
-async function wholeResult(statement, format, signal, onRows) {
+async function wholeResult(request, format, signal, onRows) {
   let [columns, parts, size, received] = [[], [], 0, 0];
   const timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  for await (const answer of stream('Sql/Execute', { statement, timeZone }, signal)) {
+  for await (const answer of stream('Sql/Execute', { ...request, timeZone }, signal)) {
     if (answer.error) throw new Error(answer.error.message);
     if (answer.done) return new Blob([format.head(columns), ...parts]);
     if (answer.columns) [columns, parts] = [answer.columns.columns, []];
@@ -46,14 +46,14 @@ async function wholeResult(statement, format, signal, onRows) {
   throw new Error('The node has ended the statement before its result was complete.');
 }
 
-export function Export({ statement, result: { columns, rows, isCut } }) {
+export function Export({ statement, result: { columns, rows, isCut, lenient } }) {
   const [{ received, error }, setState] = useState({});
   const signal = useLifetime();
   async function save(format) {
     setState({ received: 0 });
     try {
       download(format.file, isCut
-        ? await wholeResult(statement, format, signal, (count) => setState({ received: count }))
+        ? await wholeResult({ statement, lenient }, format, signal, (count) => setState({ received: count }))
         : format.head(columns) + rows.map(({ values }) => format.line(columns, values)).join(''));
       setState({});
     } catch (failure) {

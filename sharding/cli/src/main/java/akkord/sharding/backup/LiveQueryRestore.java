@@ -96,6 +96,7 @@ final class LiveQueryRestore implements StateKind.Import {
         LiveDefinition.Builder definition = LiveDefinition.parseFrom(definitions.get(name)).toBuilder();
         LiveStatus.Builder status = LiveStatus.parseFrom(statuses.getOrDefault(name, ByteString.EMPTY)).toBuilder();
         if (definition.hasStart()) translate(definition.getStartBuilder(), mapping);
+        if (definition.hasRetry()) translate(definition.getRetryBuilder(), mapping);
         if (status.hasCheckpoint()) translate(status.getCheckpointBuilder(), mapping);
         return RestoreLiveQueryRequest.newBuilder()
                 .setName(name)
@@ -106,6 +107,7 @@ final class LiveQueryRestore implements StateKind.Import {
 
     private void translate(LiveCheckpoint.Builder checkpoint, Mapping mapping) {
         checkpoint.getMoreSourcesBuilderList().forEach(source -> translate(source, mapping));
+        checkpoint.getRetriedBuilderList().forEach(errors -> translate(errors, mapping));
         for (TopicColumns.Builder columns : checkpoint.getColumnsBuilderList()) {
             List<Long> read = offsets(columns.getTopicId(), columns.getReadBelowList(), mapping);
             columns.clearReadBelow().addAllReadBelow(read).setTopicId(newId(columns.getTopicId()));

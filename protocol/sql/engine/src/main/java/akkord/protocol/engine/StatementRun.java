@@ -45,7 +45,11 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
 
     private long execute() {
         SqlRequest request = statement.getRequest();
-        Topics topics = new Topics(link, setup, statement.getCheckpoint().getColumnsList());
+        Topics topics = new Topics(
+                link,
+                setup,
+                statement.getCheckpoint().getColumnsList(),
+                statement.hasLive() ? statement.getLive().getLenient() : request.getLenient());
         Optional<KeyLookup> lookup =
                 statement.hasLive() || !statement.getDefinesView().isEmpty()
                         ? Optional.empty()

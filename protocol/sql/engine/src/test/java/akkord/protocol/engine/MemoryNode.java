@@ -64,6 +64,9 @@ final class MemoryNode {
     /** The Avro schema with the id 1; empty if the user may not read it. */
     String schema = "";
 
+    /** Whether statements and live queries are lenient. */
+    boolean isLenient;
+
     /** The notices of the last statement. */
     final List<String> notices = new ArrayList<>();
     /** The number of records that the last statement's queries have returned. */
@@ -134,6 +137,8 @@ final class MemoryNode {
     /** Runs the statement on this thread. @param observer sees each message of the engine first, and returns false to cancel */
     void run(RunStatement.Builder statement, Predicate<FromEngine> observer) {
         notices.clear();
+        statement.getRequestBuilder().setLenient(isLenient);
+        if (statement.hasLive()) statement.getLiveBuilder().setLenient(isLenient);
         recordsRead = 0;
         Session session = new Session(observer);
         session.link.received(ToEngine.newBuilder().setDemand(Integer.MAX_VALUE).build());

@@ -29,6 +29,7 @@ class NamedQueriesTest {
 
     @Test
     void aUnionThatRoundsNumericValuesGetsANotice() {
+        node.isLenient = true;
         node.write("t", "{'n':12345678901234567890.5}");
         node.write("u", "{'n':12345678901234567890.125}");
         NamedQuery query = new NamedQuery(node, "SELECT n FROM t UNION ALL SELECT n FROM u");
@@ -319,6 +320,7 @@ class NamedQueriesTest {
 
     @Test
     void recordsOfAnOpenWindowThatRetentionDeletedAreReportedAfterARestart() {
+        node.isLenient = true;
         node.write("t", "{}", "{}", "{}");
         NamedQuery query = new NamedQuery(
                 node, "SELECT count(*) FROM tumble(t, _timestamp, interval '1 day') GROUP BY window_end");
@@ -333,6 +335,7 @@ class NamedQueriesTest {
 
     @Test
     void aCastToNumericGetsANoticeOnlyIfItRounds() {
+        node.isLenient = true;
         node.write("t", "{'g':'a','n':1}", "{'g':'b','n':1}");
         NamedQuery query = new NamedQuery(node, "SELECT g, sum(n::numeric) FROM t GROUP BY g");
 
@@ -385,7 +388,8 @@ class NamedQueriesTest {
 
         query.run(writing("t", "{'n':7.5,'w':1}", "{'n':66,'w':0.5}"));
 
-        assertThat(node.rows("SELECT odd, w FROM out ORDER BY 1")).containsExactly("0|0.5", "1|1", "null|1");
+        assertThat(node.rows("SELECT odd, w FROM out ORDER BY 1")).containsExactly("0|0.5", "1|1");
+        assertThat(node.read("errors")).containsExactly("{'n':7.5,'w':1}");
         assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(1);
     }
 

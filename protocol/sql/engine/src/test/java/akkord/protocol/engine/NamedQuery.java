@@ -1,6 +1,7 @@
 package akkord.protocol.engine;
 
 import akkord.protocol.grpc.engine.FromEngine;
+import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.engine.TargetTopic;
 import akkord.protocol.grpc.v1.ProduceRequest;
@@ -26,6 +27,7 @@ final class NamedQuery {
         statement
                 .getTargetBuilder()
                 .setName("out")
+                .setId("id")
                 .setStateTopic("totals")
                 .setResults(target("out"))
                 .setErrors(target("errors"));
@@ -39,6 +41,20 @@ final class NamedQuery {
                 .setPartitions(1)
                 .setBatchBytesMax(1 << 20)
                 .setBeforeMsMax(Long.MAX_VALUE);
+    }
+
+    /** Has the next run read the records of the topic {@code errors} again, as RETRY does. */
+    void retry() {
+        statement
+                .getTargetBuilder()
+                .setRetry(LiveCheckpoint.newBuilder()
+                        .setTopicId("errors")
+                        .addReadBelow(node.log("errors").size()));
+    }
+
+    /** Declares the columns of the query's first topic, as CREATE TABLE and ALTER LIVE QUERY do. */
+    void declare(String columns) {
+        statement.getCheckpointBuilder().getColumnsBuilder(0).setDeclaredColumns(columns);
     }
 
     /** Ends a run, and drops its open transaction, at each write or commit for which the condition holds. */

@@ -79,6 +79,7 @@ class QueriesTest {
                 "ARRAY[length(typname)::numeric(38, 1), 0.125::numeric(38, 3)] FROM pg_type"
             })
     void aResultThatMayLoseDigitsGetsANotice(String select) {
+        node.isLenient = true;
         node.rows("SELECT " + select);
 
         assertThat(node.notices).hasSize(1);
@@ -329,6 +330,7 @@ class QueriesTest {
 
     @Test
     void aPreparedLookupGivesWhatThePlannerGives() {
+        node.isLenient = true;
         node.topic("t").setKeyColumn("id");
         node.write("t", "1={'id':1,'v':1,'V':[2],'true':0}", "2={'id':2,'v':'odd'}", "3={'id':4}", "5={'id':5}", "5=");
 
@@ -356,6 +358,7 @@ class QueriesTest {
 
     @Test
     void roundingToTheScaleOfAnotherNumericValueGetsANotice() {
+        node.isLenient = true;
         node.write("t", "{'a':1.0,'b':1.005}", "{'a':12345678901234567890.5,'b':22345678901234567890.125}");
         assertThat(List.of(
                         "SELECT a FROM t UNION SELECT b FROM t",
@@ -385,6 +388,7 @@ class QueriesTest {
 
     @Test
     void aLongLiteralKeepsItsDigitsAsNumericOrGetsANotice() {
+        node.isLenient = true;
         assertThat(node.rows("SELECT (1.1234567890123456)::numeric, '-1.1234567890123456'::numeric"))
                 .containsExactly("1.1234567890123456|-1.1234567890123456");
         assertThat(node.notices).isEmpty();
@@ -494,6 +498,7 @@ class QueriesTest {
 
     @Test
     void aStrayFirstValueDoesNotDecideTheTypeAndNoLaterValuesChangeIt() {
+        node.isLenient = true;
         node.write("t", "{'v':'test'}");
         node.write("t", Collections.nCopies(99, "{'v':1}").toArray(String[]::new));
         assertThat(node.rows("SELECT sum(v) FROM t")).containsExactly("99");
@@ -509,6 +514,7 @@ class QueriesTest {
         for (String own : values)
             for (String other : values) {
                 MemoryNode beside = new MemoryNode();
+                beside.isLenient = true;
                 for (int i = 0; i < 100; i++)
                     beside.write("t", i == offset ? "own={'v':" + own + "}" : "{'v':" + other + "}");
                 beside.rows("SELECT v FROM t WHERE _key = 'own'");
@@ -521,6 +527,7 @@ class QueriesTest {
 
     @Test
     void declaredColumnsTakeTheUsualSpellingsOfIntegersAndOffsets() {
+        node.isLenient = true;
         node.write(
                 "t",
                 "{'n':5.0,'t':'1970-01-01 02:00:01+02'}",
@@ -554,6 +561,7 @@ class QueriesTest {
             count(*) FROM latest.orders; 1; 0
             """)
     void aTombstoneThatBecomesARowGetsANoticeUnlessTheQueryTestsForIt(String select, String row, int notices) {
+        node.isLenient = true;
         node.write("orders", "a=");
 
         assertThat(node.rows("SELECT " + select)).containsExactly(row);

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 enum ResultFormat {
     TABLE,
     CSV,
-    /** CSV with each value unchanged. */
+    /** The same as {@link #CSV}. */
     RAW_CSV,
+    /** CSV with an apostrophe before each text that a spreadsheet would run as a formula. */
+    SPREADSHEET,
     JSON;
 
     /** The start of a text that a spreadsheet evaluates. A number with a sign is harmless. */
@@ -38,7 +40,7 @@ enum ResultFormat {
     Printer printer(List<SqlColumn> columns, PrintWriter out) {
         return switch (this) {
             case TABLE -> new ResultTable(columns, out);
-            case CSV, RAW_CSV -> {
+            case CSV, RAW_CSV, SPREADSHEET -> {
                 out.print(csv(columns.stream().map(SqlColumn::getName).toList(), column -> true));
                 yield values -> out.print(csv(values, column -> List.of("text", "json")
                         .contains(columns.get(column).getType())));
@@ -54,7 +56,7 @@ enum ResultFormat {
 
     private String csv(List<@Nullable String> values, IntPredicate isText) {
         List<@Nullable String> cells = new ArrayList<>(values);
-        for (int i = 0; this == CSV && i < cells.size(); i++) {
+        for (int i = 0; this == SPREADSHEET && i < cells.size(); i++) {
             String value = cells.get(i);
             if (value != null && isText.test(i) && FORMULA.matcher(value).lookingAt()) cells.set(i, "'" + value);
         }

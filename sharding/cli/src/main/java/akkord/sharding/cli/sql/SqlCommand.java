@@ -1,6 +1,8 @@
 package akkord.sharding.cli.sql;
 
 import akkord.protocol.config.TextFile;
+import akkord.protocol.grpc.v1.SqlParameter;
+import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.sharding.cli.InterruptHook;
 import akkord.sharding.cli.NodeCommand;
 import akkord.sharding.cli.output.Terminal;
@@ -45,11 +47,14 @@ public final class SqlCommand extends NodeCommand {
             names = "--output",
             paramLabel = "FORMAT",
             description =
-                    "table (default), csv, or json for an object a line. csv puts an apostrophe before a text that a spreadsheet would run as a formula; raw_csv does not.")
+                    "table (default), csv, or json for an object a line. spreadsheet is csv with an apostrophe before each text that a spreadsheet would run as a formula.")
     private ResultFormat output = ResultFormat.TABLE;
 
     @Option(names = "--time-zone", paramLabel = "ZONE", description = "For reading and showing times (default: UTC).")
     private String timeZone = "";
+
+    @Option(names = "--lenient", description = "Read a value that does not fit its column as NULL, instead of failing.")
+    private boolean lenient;
 
     @Option(names = "--quiet", description = "No progress on standard error.")
     private boolean quiet;
@@ -58,8 +63,8 @@ public final class SqlCommand extends NodeCommand {
     public Integer call() throws IOException, InterruptedException {
         if (statements != null && file != null) throw misuse("Give the statements or --file, not both.");
         try (AkkordClient client = connection.open()) {
-            StatementRunner runner = new StatementRunner(
-                    client, out(), err(), timeZone, parameters, !quiet && Terminal.isStandardError());
+            StatementRunner runner =
+                    new StatementRunner(client, out(), err(), settings(), !quiet && Terminal.isStandardError());
             if (statements == null && file == null && Terminal.isStandardInput()) {
                 new SqlShell(runner, output, out(), err()).run();
                 return 0;
@@ -69,6 +74,14 @@ public final class SqlCommand extends NodeCommand {
                 return runner.runAll(script, output) ? 0 : 1;
             }
         }
+    }
+
+    private SqlRequest settings() {
+        SqlRequest.Builder request =
+                SqlRequest.newBuilder().setTimeZone(timeZone).setLenient(lenient);
+        parameters.forEach(
+                value -> request.addParameters(SqlParameter.newBuilder().setText(value)));
+        return request.build();
     }
 
     private String script() throws IOException {

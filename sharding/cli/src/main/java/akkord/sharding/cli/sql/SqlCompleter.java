@@ -16,7 +16,7 @@ final class SqlCompleter implements Completer {
 
     private static final List<String> KEYWORDS =
             List.of(("SELECT DISTINCT FROM WHERE GROUP ORDER BY HAVING LIMIT OFFSET JOIN LEFT ON USING WITH"
-                            + " UNION BETWEEN LIKE NULL CASE WHEN THEN ELSE END INTERVAL FILTER OVER PARTITION DESC DESCRIBE SHOW TABLES SUBSCRIBE CREATE LIVE QUERY QUERIES INTO PAUSE RESUME DROP"
+                            + " UNION BETWEEN LIKE NULL CASE WHEN THEN ELSE END INTERVAL FILTER OVER PARTITION DESC DESCRIBE SHOW TABLES SUBSCRIBE CREATE LIVE QUERY QUERIES INTO PAUSE RESUME RETRY DROP"
                             + " count sum min max avg date_trunc now latest tumble hop session window_start window_end")
                     .split(" "));
 

@@ -83,7 +83,7 @@ final class SqlShell {
             runner.runAll(
                     argument.isEmpty() ? "SHOW TABLES" : "DESCRIBE " + Lexer.quoteName(argument.replace("\"", "")),
                     format);
-        else if (words[0].equals("\\o") && argument.matches("(?i)table|csv|raw_csv|json"))
+        else if (words[0].equals("\\o") && argument.matches("(?i)table|csv|raw_csv|spreadsheet|json"))
             format = ResultFormat.valueOf(argument.toUpperCase(Locale.ROOT));
         else out.println(HELP);
     }

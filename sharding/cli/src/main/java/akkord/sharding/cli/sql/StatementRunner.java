@@ -3,13 +3,13 @@ package akkord.sharding.cli.sql;
 import akkord.protocol.grpc.v1.SqlColumns;
 import akkord.protocol.grpc.v1.SqlDone;
 import akkord.protocol.grpc.v1.SqlError;
-import akkord.protocol.grpc.v1.SqlParameter;
 import akkord.protocol.grpc.v1.SqlProgress;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.SqlRow;
 import akkord.protocol.grpc.v1.SqlValue;
 import akkord.protocol.sql.Lexer;
+import akkord.protocol.sql.Tokens;
 import akkord.sharding.cli.output.Quantities;
 import akkord.sharding.client.AkkordClient;
 import akkord.sharding.client.AnswerStream;
@@ -27,7 +27,9 @@ final class StatementRunner {
     private final AkkordClient client;
     private final PrintWriter out;
     private final PrintWriter err;
-    private final SqlRequest template;
+
+    /** All of a request but its statement. */
+    private SqlRequest template;
 
     /** Whether a person watches standard error. */
     private final boolean showsProgress;
@@ -35,26 +37,18 @@ final class StatementRunner {
     private volatile @Nullable AnswerStream<SqlRequest, SqlResponse> running;
     private boolean hasProgressLine;
 
-    StatementRunner(
-            AkkordClient client,
-            PrintWriter out,
-            PrintWriter err,
-            String timeZone,
-            List<String> parameters,
-            boolean showsProgress) {
+    StatementRunner(AkkordClient client, PrintWriter out, PrintWriter err, SqlRequest template, boolean showsProgress) {
         this.client = client;
         this.out = out;
         this.err = err;
         this.showsProgress = showsProgress;
-        SqlRequest.Builder request = SqlRequest.newBuilder().setTimeZone(timeZone);
-        parameters.forEach(
-                value -> request.addParameters(SqlParameter.newBuilder().setText(value)));
-        template = request.build();
+        this.template = template;
     }
 
     /** Stops at the first statement that fails or is cancelled, and then returns false. */
     boolean runAll(String script, ResultFormat format) throws InterruptedException {
-        for (Lexer.Statement statement : Lexer.statements(script))
+        for (Lexer.Statement statement : Lexer.statements(script)) {
+            if (setLenient(statement.text())) continue;
             try (AnswerStream<SqlRequest, SqlResponse> responses = open(statement.text())) {
                 if (!print(responses, statement.text(), format)) return false;
             } finally {
@@ -62,6 +56,17 @@ final class StatementRunner {
                 out.flush();
                 err.flush();
             }
+        }
+        return true;
+    }
+
+    /** Executes {@code SET lenient = on} or {@code off}, since the node keeps no session. Returns false for any other statement. */
+    private boolean setLenient(String statement) {
+        Tokens in = new Tokens(statement);
+        if (!in.accept("set", "lenient") || !(in.accept("=") || in.accept("to"))) return false;
+        String value = in.next().text();
+        if (!value.matches("(?i)on|off|true|false") || !in.atEnd()) return false;
+        template = template.toBuilder().setLenient(value.matches("(?i)on|true")).build();
         return true;
     }
 

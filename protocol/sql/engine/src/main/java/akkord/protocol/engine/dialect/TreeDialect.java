@@ -90,14 +90,19 @@ public final class TreeDialect {
             "localtimestamp", "TIMESTAMP",
             "current_date", "DATE");
 
+    private static final Pattern INEXACT_FUNCTIONS = Pattern.compile(
+            "(pg_)?(//?|\\^|avg|mean|sqrt|cbrt|pow|power|exp|ln|log|log10|random|pi|a?(sin|cos|tan)|corr|(stddev|var|covar|regr|percentile).*)(_\\d)?");
+
     private final DuckSession duck;
     private final String user;
     private final String version;
+    private final boolean isLenient;
 
     /** The arguments of round and trunc, whose further digits nobody misses. */
     private final Set<JsonNode> rounded = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
-    public TreeDialect(DuckSession duck, String user, String version) {
+    public TreeDialect(DuckSession duck, String user, String version, boolean isLenient) {
+        this.isLenient = isLenient;
         this.duck = duck;
         this.user = user;
         this.version = version;
@@ -545,7 +550,13 @@ public final class TreeDialect {
         else if (literal.matches("-?\\d{1,8}\\.\\d{13,30}"))
             ((ObjectNode) cast.at("/cast_type/type_info")).put("scale", literal.length() - literal.indexOf('.') - 1);
         else if ((!Trees.is(value, "CONSTANT") || literal.matches(".*\\.\\d{13,}")) && !rounded.contains(cast)) {
-            ObjectNode check = duck.parseExpression("pg_count_rounded(1, " + duck.roundingCounter() + ")");
+            // A quotient or a root has endless digits, so any type rounds it.
+            boolean mayRound = isLenient
+                    || Trees.any(value, part -> INEXACT_FUNCTIONS
+                            .matcher(Trees.functionName(part))
+                            .matches());
+            ObjectNode check = duck.parseExpression(
+                    "pg_count_rounded(1, " + (mayRound ? duck.roundingCounter() : duck.roundingRefusal()) + ")");
             check.withArrayProperty("children").set(0, value);
             cast.set("child", check);
         }

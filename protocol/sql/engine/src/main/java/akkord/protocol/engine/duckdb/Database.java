@@ -103,6 +103,7 @@ public final class Database {
             if (JsonText.hasLongNumber(json)) scans.count(Long.parseLong(handle), 0);
             return null;
         });
+        define("akkord_fail", (description, handle) -> scans.fail(Long.parseLong(handle), description));
         define("akkord_rounded", (number, handle) -> {
             scans.count(Long.parseLong(handle), 0);
             return number;

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.duckdb.DuckDBPreparedStatement;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,7 @@ public final class DuckSession implements AutoCloseable {
     /** One for all casts, so that an expression stays equal to its repetition in GROUP BY. */
     private String roundingCounter = "";
 
+    private String roundingRefusal = "";
     private String inexactCounter = "";
     private volatile boolean isInexact;
     /** A live query would otherwise repeat the notice at each step. */
@@ -156,6 +158,17 @@ public final class DuckSession implements AutoCloseable {
         return ScanFunction.COUNT + "(" + handle + ", coalesce(" + anyColumn + ", 0)) < 0";
     }
 
+    /** Returns the literal by which {@code akkord_fail(description, literal)} ends the statement with this failure, even inside {@code try}. */
+    public String failureHandle(Function<String, SqlFailure> ofDescription) {
+        long handle = scans.registerFailure(description -> {
+            SqlFailure failure = ofDescription.apply(description);
+            scanFailure = failure;
+            return failure;
+        });
+        handles.add(handle);
+        return "'" + handle + "'";
+    }
+
     /** Runs the action when the statement has ended. */
     public void onClose(Runnable action) {
         closers.add(action);
@@ -170,6 +183,16 @@ public final class DuckSession implements AutoCloseable {
     public String roundingCounter() {
         if (roundingCounter.isEmpty()) roundingCounter = counter(rounded::incrementAndGet);
         return roundingCounter;
+    }
+
+    /** Returns the literal by which the macro {@code pg_count_rounded} fails instead of counting. */
+    public String roundingRefusal() {
+        if (roundingRefusal.isEmpty())
+            roundingRefusal = counter(() -> {
+                throw new Unsupported("a cast to numeric would round a value to " + ResultType.BARE_NUMERIC_SCALE
+                        + " digits after the point; name a scale, as in numeric(38, 18)");
+            });
+        return roundingRefusal;
     }
 
     /** Returns the literal by which the macro {@code pg_decimal_operation} reports a rounded result for {@link #takeNotices}. */

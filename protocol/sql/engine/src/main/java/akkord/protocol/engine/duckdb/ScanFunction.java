@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.duckdb.DuckDBColumnType;
 import org.duckdb.DuckDBDataChunkWriter;
 import org.duckdb.DuckDBTableFunction;
@@ -36,6 +37,8 @@ final class ScanFunction implements DuckDBTableFunction<ScanFunction.Registered,
     private final Map<Long, Registered> sources = new ConcurrentHashMap<>();
     private final Map<Long, Runnable> counters = new ConcurrentHashMap<>();
 
+    private final Map<Long, Function<String, RuntimeException>> failures = new ConcurrentHashMap<>();
+
     /** Live queries of several users share a process, so no statement may be able to guess the handle of another. */
     private final SecureRandom handles = new SecureRandom();
 
@@ -49,6 +52,17 @@ final class ScanFunction implements DuckDBTableFunction<ScanFunction.Registered,
         long handle = handles.nextLong(Long.MAX_VALUE);
         counters.put(handle, counter);
         return handle;
+    }
+
+    long registerFailure(Function<String, RuntimeException> failure) {
+        long handle = handles.nextLong(Long.MAX_VALUE);
+        failures.put(handle, failure);
+        return handle;
+    }
+
+    /** Never returns. */
+    String fail(long handle, String description) {
+        throw Objects.requireNonNull(failures.get(handle)).apply(description);
     }
 
     static String call(long handle) {
@@ -73,6 +87,7 @@ final class ScanFunction implements DuckDBTableFunction<ScanFunction.Registered,
 
     void remove(long handle) {
         counters.remove(handle);
+        failures.remove(handle);
         sources.remove(handle);
     }
 

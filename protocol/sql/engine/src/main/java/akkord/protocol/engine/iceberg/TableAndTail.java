@@ -8,12 +8,12 @@ import akkord.protocol.engine.topic.ListCursor;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.ReadRange.Span;
-import akkord.protocol.engine.topic.RecordColumn;
 import akkord.protocol.engine.topic.RecordCursor;
 import akkord.protocol.engine.topic.TombstoneCount;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.engine.topic.Topics;
+import akkord.protocol.engine.topic.ValueChecks;
 import akkord.protocol.grpc.engine.NodeCall;
 import akkord.protocol.grpc.engine.TableCall;
 import akkord.protocol.grpc.engine.TableCommit;
@@ -152,8 +152,7 @@ public final class TableAndTail {
                 .toList());
         return "SELECT " + values + " FROM (" + ParquetSql.widened(scalars, List.of(stored + " AND NOT " + isMisfit))
                 + ") UNION ALL "
-                + table.select(
-                        duck.register(rest), isUsed.and(column -> !column.equals(RecordColumn.TOMBSTONE.columnName())));
+                + new ValueChecks(duck).select(table, rest, isUsed.and(TopicTable::isShown), rows -> rows);
     }
 
     private void cover(TableReply current) throws Unusable {
@@ -269,8 +268,7 @@ public final class TableAndTail {
             cursors.add(() -> topic.cursor(one.withOffsets(new Span(0, inTable.from())), problems));
             cursors.add(() -> {
                 Tombstones found = tombstones.getOrDefault(part.getPartition(), new Tombstones(0, 0));
-                problems.add(
-                        TombstoneCount.notice(topic.name()), found.count(), part.getPartition(), found.firstOffset());
+                problems.add(TombstoneCount.at(topic.name(), part.getPartition(), found.firstOffset()), found.count());
                 return new ListCursor(List.of(part));
             });
             cursors.add(() -> topic.cursor(one.withOffsets(new Span(inTable.below(), Long.MAX_VALUE)), problems));

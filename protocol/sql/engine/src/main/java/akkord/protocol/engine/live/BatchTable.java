@@ -1,14 +1,20 @@
 package akkord.protocol.engine.live;
 
 import akkord.protocol.engine.duckdb.DuckSession;
+import akkord.protocol.engine.live.ErrorsTopic.Position;
+import akkord.protocol.engine.topic.BadValue;
 import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.topic.ListCursor;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -37,6 +43,7 @@ final class BatchTable {
     private final String select;
     private List<PartitionRecords> batch = List.of();
     private Problems problems;
+    private final Map<Position, List<BadValue>> badValues = new ConcurrentHashMap<>();
     private Set<String> measured = Set.of();
 
     /** @param shape turns the query for the wanted columns into that for the table */
@@ -70,13 +77,22 @@ final class BatchTable {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the values that did not fit. @throws ColumnsChanged before any row is used */
+    /** Returns the bad values of the present batch that the query does not tolerate, by their records. Their rows have NULL for them. */
+    Map<Position, List<BadValue>> badValues() {
+        return new HashMap<>(badValues);
+    }
+
+    /** Returns the problems other than {@link #badValues}. @throws ColumnsChanged before any row is used */
     Problems load(List<PartitionRecords> records) {
         batch = records;
-        problems = new Problems(topic.name());
+        badValues.clear();
+        problems = new Problems(topic.name(), topic::tolerates, bad -> badValues
+                .computeIfAbsent(new Position(bad.partition(), bad.offset()), added -> new ArrayList<>())
+                .add(bad));
         duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS " + select);
         batch = List.of();
-        boolean mayChange = problems.records() > 0 || topic.survey().hasPlaceholderColumn();
+        boolean mayChange =
+                problems.records() > 0 || !badValues.isEmpty() || topic.survey().hasPlaceholderColumn();
         if (records.isEmpty() || (!mayChange && measured.isEmpty())) return problems;
         topic.survey().widen(records, field -> mayChange || measured.contains(field));
         if (!topic.table().equals(table)) throw new ColumnsChanged(topic.survey());

@@ -2,12 +2,18 @@ package akkord.protocol.engine.live;
 
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.live.ErrorsTopic.Position;
+import akkord.protocol.engine.topic.BadValue;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
+import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import com.google.protobuf.ByteString;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -25,6 +31,11 @@ final class LatestTable {
     private final String changes;
     private final Feed feed;
     private final BatchTable batch;
+    private final boolean isJoined;
+
+    /** Of a joined table: the keys whose latest record has a bad value. */
+    private final Map<ByteString, BadValue> badKeys = new LinkedHashMap<>();
+
     private Optional<String> probe = Optional.empty();
     private List<Long> starts = List.of();
     private long unapplied;
@@ -32,7 +43,14 @@ final class LatestTable {
     private long caughtUpMillis = System.currentTimeMillis();
     private boolean isLoaded;
 
-    LatestTable(DuckSession duck, SessionLink link, TopicSnapshot topic, String name, Predicate<String> used) {
+    LatestTable(
+            DuckSession duck,
+            SessionLink link,
+            TopicSnapshot topic,
+            String name,
+            Predicate<String> used,
+            boolean isJoined) {
+        this.isJoined = isJoined;
         this.duck = duck;
         this.topic = topic;
         this.name = name;
@@ -82,12 +100,14 @@ final class LatestTable {
                             .mapToLong(PartitionRecords::getRecordsCount)
                             .sum();
             if (!records.isEmpty())
-                result.bisect(records, part -> counts.addAll(add(part)), (partition, record, reason) -> {
+                result.bisect(records, part -> counts.addAll(add(part, skipped)), (partition, record, reason) -> {
                     skipped.found(partition, record, reason);
-                    add(List.of(PartitionRecords.newBuilder()
-                            .setPartition(partition)
-                            .addRecords(record.toBuilder().clearValue())
-                            .build()));
+                    add(
+                            List.of(PartitionRecords.newBuilder()
+                                    .setPartition(partition)
+                                    .addRecords(record.toBuilder().clearValue())
+                                    .build()),
+                            (same, tombstone, again) -> {});
                 });
             if (unapplied > CHANGES_MAX) apply();
         }
@@ -100,6 +120,12 @@ final class LatestTable {
             feed.rewindToStart();
             return catchUp(result, counts, skipped);
         }
+        // Each record that is joined meanwhile could get a wrong result, which nothing would correct.
+        for (BadValue bad : badKeys.values())
+            if (bad.offset() >= feed.starts().get(bad.partition()))
+                throw bad.kind()
+                        .failure(bad.message(topic.name())
+                                + ", and the query joins it: write its key again with a valid value");
         isLoaded = true;
         if (unapplied > 0) apply();
         return dropDeletedRecords() || hasChanged;
@@ -115,10 +141,37 @@ final class LatestTable {
         return rows > 0;
     }
 
-    private Problems add(List<PartitionRecords> records) {
+    /** A record with a bad value deletes its key's row, since the earlier value no longer holds. */
+    private Problems add(List<PartitionRecords> records, ResultTable.Culprits skipped) {
         Problems misfits = batch.load(records);
+        Map<Position, List<BadValue>> bad = batch.badValues();
+        if (!bad.isEmpty())
+            misfits = batch.load(records.stream()
+                    .map(part -> part.toBuilder()
+                            .clearRecords()
+                            .addAllRecords(part.getRecordsList().stream()
+                                    .map(record -> bad.containsKey(
+                                                    new Position(part.getPartition(), record.getOffset()))
+                                            ? record.toBuilder().clearValue().build()
+                                            : record)
+                                    .toList())
+                            .build())
+                    .toList());
         probe.ifPresent(query -> duck.execute("CREATE OR REPLACE TEMP TABLE __probe AS " + query));
         unapplied += duck.execute("INSERT INTO " + changes + " FROM " + batch.name());
+        if (!bad.isEmpty() || !badKeys.isEmpty())
+            for (PartitionRecords part : records)
+                for (FetchedRecord record : part.getRecordsList()) {
+                    if (!record.hasKey()) continue;
+                    List<BadValue> values = bad.get(new Position(part.getPartition(), record.getOffset()));
+                    if (values == null) badKeys.remove(record.getKey());
+                    else if (isJoined) badKeys.put(record.getKey(), values.get(0));
+                    else
+                        skipped.found(
+                                part.getPartition(),
+                                record,
+                                "it has " + values.get(0).fault());
+                }
         return misfits;
     }
 
@@ -136,6 +189,7 @@ final class LatestTable {
 
     private void clear() {
         isLoaded = false;
+        badKeys.clear();
         clearChanges();
         duck.execute("CREATE OR REPLACE TEMP TABLE " + name + " AS SELECT * EXCLUDE (__tombstone) FROM " + changes);
     }

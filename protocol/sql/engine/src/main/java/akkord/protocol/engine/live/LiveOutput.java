@@ -49,6 +49,7 @@ final class LiveOutput {
     private long written;
     private long repeatedRows;
     private long deleted;
+    private boolean isRetrying;
 
     LiveOutput(
             DuckSession duck,
@@ -83,6 +84,11 @@ final class LiveOutput {
         return columns;
     }
 
+    /** While this is set, the results of windows get a header, because their windows have other rows too. */
+    void setRetrying(boolean isRetrying) {
+        this.isRetrying = isRetrying;
+    }
+
     /** The rows and deletes since the last call. */
     long takeWritten() {
         long count = written;
@@ -100,13 +106,15 @@ final class LiveOutput {
                 row -> {
                     NewRecord.Builder record = keyed(row);
                     if (plan.hasOrigin) record.setTimestampMs((Long.parseLong(last(row, 1)) - 1) / 1000);
-                    write(record, row, -1, null);
+                    if (isRetrying) record.addHeaders(Skipped.header("akkord-retried", "true"));
+                    write(record, row);
                 });
     }
 
     /** The results of single records, with their timestamps and keys, in their order and with the tombstones between them. */
-    void rows(Problems problems, List<PartitionRecords> batch) {
+    void rows(Problems problems, RecordOrigin source, List<PartitionRecords> batch) {
         Deque<Origin> origins = new ArrayDeque<>();
+        List<Refused> refused = new ArrayList<>();
         for (PartitionRecords part : batch.stream()
                 .sorted(Comparator.comparingInt(PartitionRecords::getPartition))
                 .toList())
@@ -117,38 +125,50 @@ final class LiveOutput {
                 "FROM " + ResultTable.NAME + (plan.hasOrigin ? " ORDER BY c" + columns.size() + ", rowid" : ""),
                 row -> {
                     if (!plan.hasOrigin) {
-                        write(keyed(row), row, -1, null);
+                        write(keyed(row), row);
                         return;
                     }
                     java.math.BigInteger position = new java.math.BigInteger(last(row, 1));
                     int partition = position.shiftRight(Long.SIZE).intValue();
-                    while (origins.getFirst().partition() != partition
-                            || origins.getFirst().record().getOffset() != position.longValue())
+                    while (origins.getFirst().partition != partition
+                            || origins.getFirst().record.getOffset() != position.longValue())
                         pass(origins.removeFirst());
-                    write(
-                            following(origins.getFirst().record(), keyed(row)),
-                            row,
-                            partition,
-                            origins.getFirst().record());
+                    Origin origin = origins.getFirst();
+                    origin.rows++;
+                    tryToWrite(following(origin.record, keyed(row)), row, partition)
+                            .ifPresent(reason -> refused.add(new Refused(origin, row, reason)));
                 });
         origins.forEach(this::pass);
+        for (Refused result : refused)
+            // Retrying the record would repeat its other rows.
+            if (result.origin().rows > 1) skipResult(result.row(), result.reason());
+            else skipped.add(counts, source, result.origin().partition, result.origin().record, result.reason());
         records.ifPresent(ResultRecords::flush);
     }
 
-    private record Origin(int partition, FetchedRecord record) {}
+    /** A record of the batch, with the number of its rows so far. */
+    private static final class Origin {
+        final int partition;
+        final FetchedRecord record;
+        int rows;
+
+        Origin(int partition, FetchedRecord record) {
+            this.partition = partition;
+            this.record = record;
+        }
+    }
+
+    private record Refused(Origin origin, SqlRow row, String reason) {}
 
     private void pass(Origin origin) {
-        if (origin.record().hasValue() || plan.readsTombstones) return;
-        NewRecord.Builder tombstone = following(origin.record(), NewRecord.newBuilder());
-        if (key >= 0 && origin.record().hasKey())
-            tombstone.setKey(origin.record().getKey());
-        if (plan.keepsKeys && tombstone.hasKey()) write(tombstone, null, origin.partition(), origin.record());
-        else
-            skipped.add(
-                    counts,
-                    origin.partition(),
-                    origin.record(),
-                    "it is a tombstone, and the results do not have its key");
+        if (origin.record.hasValue() || plan.readsTombstones) return;
+        NewRecord.Builder tombstone = following(origin.record, NewRecord.newBuilder());
+        if (key >= 0 && origin.record.hasKey()) tombstone.setKey(origin.record.getKey());
+        Optional<String> refusal = plan.keepsKeys && tombstone.hasKey()
+                ? tryToWrite(tombstone, null, origin.partition)
+                : Optional.of("it is a tombstone, and the results do not have its key");
+        // A later retry could delete a newer value of the key.
+        refusal.ifPresent(reason -> skipped.add(counts, origin.partition, origin.record, reason));
     }
 
     private NewRecord.Builder following(FetchedRecord source, NewRecord.Builder record) {
@@ -204,14 +224,12 @@ final class LiveOutput {
             NewRecord.Builder keyed = NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(last(row, 2)));
             // A row that the topic refuses must not leave its earlier value standing.
             if (!write(
-                    keyed.clone().addHeaders(Skipped.header(ROW_HEADER, target.getName() + " " + last(row, 1))),
-                    row,
-                    -1,
-                    null)) write(keyed, null, -1, null);
+                    keyed.clone().addHeaders(Skipped.header(ROW_HEADER, target.getName() + " " + last(row, 1))), row))
+                write(keyed, null);
             mayCommit.accept(changes.incrementAndGet());
         });
         duck.query("SELECT __key FROM (" + before + ") ANTI JOIN __now USING (__key)", row -> {
-            write(NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(row.getString(1))), null, -1, null);
+            write(NewRecord.newBuilder().setKey(ByteString.copyFromUtf8(row.getString(1))), null);
             mayCommit.accept(changes.incrementAndGet());
         });
         records.orElseThrow().flush();
@@ -227,6 +245,13 @@ final class LiveOutput {
         problems.add(
                 "been skipped: several rows of the table have their key, and ALTER LIVE QUERY can name another",
                 rowsNow - repeatedRows);
+        if (rowsNow > repeatedRows)
+            skipped.write(
+                    problems.topic(),
+                    Optional.empty(),
+                    -1,
+                    FetchedRecord.getDefaultInstance(),
+                    rowsNow + " rows of the table are left out, because several have the same key");
         repeatedRows = rowsNow;
     }
 
@@ -260,9 +285,28 @@ final class LiveOutput {
         return row.getValues(row.getValuesCount() - fromTheEnd).getText();
     }
 
-    /** Returns whether the topic takes the record. */
-    private boolean write(
-            NewRecord.Builder record, @Nullable SqlRow row, int partition, @Nullable FetchedRecord source) {
+    /** Writes a result that has no single record, and returns whether the topic takes it. */
+    private boolean write(NewRecord.Builder record, @Nullable SqlRow row) {
+        Optional<String> refusal = tryToWrite(record, row, -1);
+        refusal.ifPresent(reason -> skipResult(row, reason));
+        return refusal.isEmpty();
+    }
+
+    private void skipResult(@Nullable SqlRow row, String reason) {
+        skipped.add(
+                counts,
+                -1,
+                FetchedRecord.newBuilder()
+                        .setValue(
+                                row == null
+                                        ? ByteString.EMPTY
+                                        : records.orElseThrow().json(row, true))
+                        .build(),
+                reason);
+    }
+
+    /** Returns why the topic would refuse the record; empty if it is written. */
+    private Optional<String> tryToWrite(NewRecord.Builder record, @Nullable SqlRow row, int partition) {
         Optional<String> refusal = records.orElseThrow()
                 .write(
                         record,
@@ -273,19 +317,6 @@ final class LiveOutput {
                                 && plan.sources.get(0).topic().spans().size()
                                         == target.getResults().getPartitions());
         if (refusal.isEmpty()) written++;
-        else
-            skipped.add(
-                    counts,
-                    partition,
-                    source != null
-                            ? source
-                            : FetchedRecord.newBuilder()
-                                    .setValue(
-                                            row == null
-                                                    ? ByteString.EMPTY
-                                                    : records.get().json(row, true))
-                                    .build(),
-                    refusal.get());
-        return refusal.isEmpty();
+        return refusal;
     }
 }

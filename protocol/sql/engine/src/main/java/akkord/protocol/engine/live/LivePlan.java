@@ -30,7 +30,12 @@ import java.util.stream.Stream;
 /** A live query, bound to its temporary tables. Its result is a stream of rows, or a table if it has a {@link #tableKey}. */
 final class LivePlan {
     /** A topic whose records the query takes one by one. @param probe fails for the present batch if a record would fail its window */
-    record Source(TopicSnapshot topic, BatchTable batch, Optional<LiveWindows> windows, Optional<String> probe) {}
+    record Source(
+            TopicSnapshot topic,
+            BatchTable batch,
+            RecordFilter filter,
+            Optional<LiveWindows> windows,
+            Optional<String> probe) {}
 
     private static final Set<String> ALWAYS_READ = Set.of("_partition", "_offset");
 
@@ -96,10 +101,16 @@ final class LivePlan {
         List<TableReference> joined =
                 tables.stream().filter(table -> !streams.contains(table)).toList();
         for (TableReference table : joined)
-            latest.add(new LatestTable(duck, link, planner.topic(table.name()), "__latest_" + latest.size(), used));
+            latest.add(new LatestTable(
+                    duck,
+                    link,
+                    planner.topic(table.name()),
+                    "__latest_" + latest.size(),
+                    used,
+                    !(streams.isEmpty() && latest.isEmpty())));
         for (int i = 0; i < joined.size(); i++)
             joined.get(i).replace(duck, latest.get(i).select());
-        for (TableReference stream : streams) sources.add(source(stream, planner.topic(stream.name()), used));
+        for (TableReference stream : streams) sources.add(source(stream, planner, used, target.isPresent()));
         planner.typeLiterals(query);
         columns = planner.describe(duck.print(query));
         for (int i = 0; i < joined.size(); i++)
@@ -156,7 +167,9 @@ final class LivePlan {
                                 && Trees.columnName(item).equals("_key"));
     }
 
-    private Source source(TableReference stream, TopicSnapshot topic, Predicate<String> used) {
+    /** @param isNamed whether the query has a place for the records with an invalid time, and need not fail */
+    private Source source(TableReference stream, Planner planner, Predicate<String> used, boolean isNamed) {
+        TopicSnapshot topic = planner.topic(stream.name());
         Optional<WindowCall> window = stream.isWindow() ? Optional.of(WindowCall.of(duck, stream)) : Optional.empty();
         BatchTable batch = new BatchTable(
                 duck,
@@ -164,12 +177,16 @@ final class LivePlan {
                 topic.table(),
                 "__batch_" + sources.size(),
                 column -> !column.equals("__tombstone") && (used.test(column) || ALWAYS_READ.contains(column)),
-                rows -> window.map(call -> call.timed(duck, rows, stream.alias()))
+                rows -> window.map(call -> planner.timed(call, stream, rows, !isNamed))
                         .orElse(rows));
         Optional<LiveWindows> windows =
                 window.map(call -> new LiveWindows(duck, call, stream.alias(), batch.name(), Optional.empty()));
+        // The records that WHERE leaves out still shape the sessions.
+        RecordFilter filter = window.filter(WindowCall::isSession).isPresent()
+                ? RecordFilter.none(duck)
+                : RecordFilter.of(duck, stream);
         stream.replace(duck, "SELECT * FROM " + windows.map(LiveWindows::due).orElse(batch.name()));
-        return new Source(topic, batch, windows, Optional.empty());
+        return new Source(topic, batch, filter, windows, Optional.empty());
     }
 
     /** Partial results, if the query can be split and then has the same columns. Otherwise the windows keep their rows. */
@@ -191,7 +208,8 @@ final class LivePlan {
                 selects.aggregates());
         if (partials.isPresent()) {
             Optional<LiveWindows> split = split(stream, rows.window(), batch, partials);
-            if (split.isPresent()) return new Source(source.topic(), source.batch(), split, Optional.empty());
+            if (split.isPresent())
+                return new Source(source.topic(), source.batch(), source.filter(), split, Optional.empty());
             select.setAll(original);
             rows = new LiveWindows(duck, rows.window(), stream.alias(), batch, Optional.empty());
         }
@@ -208,7 +226,7 @@ final class LivePlan {
                     + Lexer.quoteName(stream.alias())
                     + probe.map(sql -> " UNION ALL SELECT hash(p) FROM (" + sql + ") p")
                             .orElse(""));
-        return new Source(source.topic(), source.batch(), Optional.of(rows), probe);
+        return new Source(source.topic(), source.batch(), source.filter(), Optional.of(rows), probe);
     }
 
     private Optional<LiveWindows> split(
@@ -298,17 +316,20 @@ final class LivePlan {
                 .hashString(
                         shape.toString()
                                 .replace(", " + duck.roundingCounter() + ")", ")")
+                                .replace(", " + duck.roundingRefusal() + ")", ")")
                                 .replace(", " + duck.inexactCounter() + ")", ")"),
                         UTF_8)
                 .toString();
     }
 
     List<TopicColumns> topicColumns() {
+        return topics().map(TopicSnapshot::columns).toList();
+    }
+
+    Stream<TopicSnapshot> topics() {
         return Stream.concat(
                         sources.stream().map(Source::topic), latest.stream().map(LatestTable::topic))
-                .distinct()
-                .map(TopicSnapshot::columns)
-                .toList();
+                .distinct();
     }
 
     /** All, if the query has a star or joins by equal names. */

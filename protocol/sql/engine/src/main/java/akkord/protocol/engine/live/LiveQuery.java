@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Plans a live query and finds where it begins. Plans it again whenever a topic gets a new column or a wider one. */
 public final class LiveQuery {
@@ -50,14 +51,24 @@ public final class LiveQuery {
         LiveCheckpoint checkpoint = statement.getCheckpoint();
         SqlColumns announced = SqlColumns.getDefaultInstance();
         Bound bound = bind(query);
-        if (statement.getChecksReplay()) bound.plan().sources.forEach(this::checkReplay);
+        if (statement.getChecksReplay()) {
+            bound.plan().sources.forEach(this::checkReplay);
+            if (bound.plan().tableKey.isPresent()) LiveRules.checkClock(query);
+        }
         if (!statement.getRequest().getDescribeOnly()
                 && !bound.plan().sources.stream().allMatch(this::canReplay)) link.cannotReplay();
         while (true) {
             LivePlan plan = bound.plan();
             LiveOutput output = bound.output();
             if (checkpoint.getTopicId().isEmpty()) checkpoint = first(plan);
+            List<String> readTopics = Stream.concat(
+                            checkpoint.getReadTopicsList().stream(),
+                            plan.topics().map(TopicSnapshot::name))
+                    .distinct()
+                    .toList();
             checkpoint = checkpoint.toBuilder()
+                    .clearReadTopics()
+                    .addAllReadTopics(readTopics)
                     .setShape(plan.shape())
                     .putAllViews(planner.views())
                     .setHasWindows(plan.sources.stream()
@@ -119,7 +130,7 @@ public final class LiveQuery {
         Optional<LiveTarget> target = statement.hasTarget() ? Optional.of(statement.getTarget()) : Optional.empty();
         LivePlan plan = planner.withRetries(
                 () -> new LivePlan(duck, link, planner, new FatalWork(link, statement), query, target));
-        Skipped skipped = new Skipped(link, statement.getTarget());
+        Skipped skipped = new Skipped(link, statement);
         return new Bound(plan, skipped, new LiveOutput(duck, link, plan, statement, skipped, rowBytesMax));
     }
 
@@ -142,7 +153,8 @@ public final class LiveQuery {
         } catch (DuckSession.Failed failed) {
             if (!planner.explain(failed).state().code().matches("[24]2.*")) throw failed;
         } catch (SqlFailure failure) {
-            if (failure.state() != SqlState.UNDEFINED_COLUMN) throw failure;
+            if (failure.state() != SqlState.UNDEFINED_COLUMN && failure.state() != SqlState.DATATYPE_MISMATCH)
+                throw failure;
         }
         return Optional.empty();
     }
@@ -169,7 +181,7 @@ public final class LiveQuery {
                     .setNotice(SqlNotice.newBuilder()
                             .setMessage("retention of the topic \""
                                     + source.topic().name()
-                                    + "\" deletes records of open windows, which would be missing after a restart: set its retention.ms to at least "
+                                    + "\" deletes records of open windows, without which the query cannot go on after a restart: set its retention.ms to at least "
                                     + neededMillis
                                     + ", or GROUP BY date_trunc(...) without a window, whose totals are stored")));
         if (source.topic().compactionLagMillis().orElse(Long.MAX_VALUE) < neededMillis)

@@ -1,15 +1,18 @@
 package akkord.protocol.engine.live;
 
 import akkord.protocol.engine.catalog.Catalog;
+import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.plan.TableReference;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Admits only queries whose result is the same whether they see all records at once, or batch by batch and window by window. So
@@ -20,7 +23,7 @@ final class LiveRules {
     private final TableReference stream;
     private final Selects selects;
 
-    /** The columns that tell windows apart. Sessions with one start may end at different times. */
+    /** The columns of the window's call that tell windows apart. Sessions with one start may end at different times. */
     private final Set<String> windowColumns;
 
     private LiveRules(TableReference stream, Selects selects) {
@@ -43,6 +46,16 @@ final class LiveRules {
     static void checkTotals(JsonNode select, List<TableReference> streams, Selects selects) {
         for (TableReference stream : streams) new LiveRules(stream, selects).checkFrom(select.path("from_table"));
         checkSources(select.path("from_table"), streams);
+    }
+
+    /** A table changes only when records arrive, so a condition on the clock would leave rows in it that no longer pass. */
+    static void checkClock(JsonNode query) {
+        if (Trees.any(query, node -> Stream.of("where_clause", "having", "qualify", "condition", "filter")
+                .anyMatch(clause ->
+                        node.path(clause) instanceof ObjectNode condition && TreeDialect.usesClock(condition))))
+            throw refusal(
+                    "that keeps a table cannot have the clock in a condition, since the table does not change as time passes",
+                    "For a moving period use hop(...). For a fixed one, write its time.");
     }
 
     /** Streams may meet only in a UNION ALL, all of whose parts have one, and no rows of several windows' streams are combined. */
@@ -89,7 +102,10 @@ final class LiveRules {
                         "For the first rows of each window, use row_number() OVER (PARTITION BY window_end ...).");
             JsonNode targets = modifier.path("distinct_on_targets");
             if (Trees.type(modifier).equals("DISTINCT_MODIFIER"))
-                requireWindow(select, targets.isEmpty() ? select.path("select_list") : targets, "DISTINCT");
+                requireWindow(
+                        select,
+                        targets.isEmpty() ? select.path("select_list") : targets,
+                        targets.isEmpty() ? "DISTINCT" : "DISTINCT ON");
         }
         for (JsonNode call : Aggregates.own(select, node -> Trees.is(node, "WINDOW")))
             requireWindow(select, call.path("partitions"), "PARTITION BY");
@@ -110,15 +126,23 @@ final class LiveRules {
         if (Trees.any(select.path("from_table"), node -> node.has("setop_type") && hasStream(node))
                 && stream.isWindow())
             throw refusal("cannot combine the windows of a UNION ALL", "Aggregate in each of its parts.");
-        for (JsonNode key : keys) if (windowColumns.contains(Trees.columnName(resolved(select, key, clause)))) return;
+        WindowColumns known = new WindowColumns(stream, windowColumns, selects);
+        for (JsonNode key : keys) if (known.isWindow(select, resolved(select, key, clause))) return;
+        for (JsonNode key : keys)
+            if (windowColumns.contains(Trees.columnName(key)))
+                throw refusal(
+                        "needs the window's own window_end in its " + clause
+                                + ", and not a computed column of that name",
+                        "For longer periods use a longer window, as in tumble(orders, _timestamp, interval '1 day'), or a second live query that keeps totals of the first one's results.");
         throw refusal(
                 "that combines records needs window_end in its " + clause,
                 "For example: SELECT window_end, count(*) FROM tumble(orders, _timestamp, interval '1 minute') GROUP BY window_end. Without windows, CREATE LIVE QUERY keeps a table of totals.");
     }
 
-    /** A key of GROUP BY may be the position or the alias of a result column. */
+    /** A key of GROUP BY or DISTINCT ON may be the position or the alias of a result column. In GROUP BY a column of FROM hides an alias. */
     private static JsonNode resolved(JsonNode select, JsonNode key, String clause) {
-        if (!clause.equals("GROUP BY") || Trees.columnName(key).startsWith("window_")) return key;
+        if (!clause.equals("DISTINCT ON")
+                && (!clause.equals("GROUP BY") || Trees.columnName(key).startsWith("window_"))) return key;
         Integer position = Trees.literal(key).map(Ints::tryParse).orElse(null);
         if (position != null) return select.path("select_list").path(position - 1);
         for (JsonNode item : select.path("select_list"))

@@ -2,7 +2,9 @@ package akkord.protocol.engine.live;
 
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.link.SessionLink;
+import akkord.protocol.engine.live.ErrorsTopic.Position;
 import akkord.protocol.engine.plan.WindowCall;
+import akkord.protocol.engine.topic.BadValue;
 import akkord.protocol.engine.topic.FieldSurvey;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.engine.topic.TombstoneCount;
@@ -15,6 +17,8 @@ import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.sql.Lexer;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import com.google.common.base.Suppliers;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +54,8 @@ final class LiveRun {
     private final LiveTarget target;
     private final LiveOutput output;
     private final Skipped skipped;
+    private final ErrorsTopic errors;
+    private final boolean isLenient;
     private final List<Reader> readers = new ArrayList<>();
     /** By topic: what has not yet been sent as notices. */
     private final Map<String, Problems> unreported = new LinkedHashMap<>();
@@ -82,10 +88,13 @@ final class LiveRun {
         this.output = output;
         this.skipped = skipped;
         target = statement.getTarget();
+        errors = new ErrorsTopic(link, target);
+        isLenient = statement.getLive().getLenient();
         sent = from;
         checkpoint = from.toBuilder();
         for (LivePlan.Source source : plan.sources)
             readers.add(new Reader(
+                    readers.size(),
                     source,
                     readers.isEmpty() ? checkpoint : checkpoint.getMoreSourcesBuilder(readers.size() - 1),
                     statement));
@@ -98,7 +107,10 @@ final class LiveRun {
         Feed.BUSY_QUERIES.incrementAndGet();
         try {
             catchUpLatest();
+            // Retried records pass through the windows' tables, so those must still be empty.
+            retry();
             readers.forEach(Reader::replay);
+            if (!readers.isEmpty()) skipped.flush(checkpoint);
             send();
             while (true) {
                 boolean isIdle = true;
@@ -116,6 +128,25 @@ final class LiveRun {
         } finally {
             Feed.BUSY_QUERIES.decrementAndGet();
         }
+    }
+
+    /** Feeds in the records that RETRY has asked for. Each batch is committed with its position in the topic for errors. */
+    private void retry() {
+        errors.retry(
+                checkpoint,
+                origin -> origin.source() < readers.size()
+                                && readers.get(origin.source()).hasOverlappingWindows()
+                        ? origin
+                        : origin.withoutEnd(),
+                (origin, batch) -> {
+                    if (origin.source() < readers.size())
+                        readers.get(origin.source()).retry(origin, batch);
+                },
+                () -> {
+                    hasUncommitted = true;
+                    if (plan.tableKey.isPresent()) refreshTable(true);
+                    else endStep();
+                });
     }
 
     private void awaitWork() {
@@ -145,18 +176,19 @@ final class LiveRun {
         for (LatestTable table : plan.latest) {
             Problems found = new Problems(table.topic().name());
             isTableStale |= table.catchUp(plan.result, found, (partition, record, reason) -> {
-                skipped.add(found, partition, record, reason);
-                if (isNewInSource(table, partition, record.getOffset())) skippedInLatest++;
+                boolean isSource = readers.isEmpty() && table.equals(plan.latest.get(0));
+                boolean isNew = isSource && isNew(partition, record.getOffset());
+                if (isNew) skippedInLatest++;
+                if (isNew || !isSource) skipped.add(found, partition, record, reason);
+                else skipped.count(found, partition, record, reason);
             });
             remark(found);
         }
     }
 
     /** Each start reads the latest values again, and the checkpoint has a position only for the query's source. */
-    private boolean isNewInSource(LatestTable table, int partition, long offset) {
-        return readers.isEmpty()
-                && table.equals(plan.latest.get(0))
-                && (partition >= checkpoint.getReadBelowCount() || offset >= checkpoint.getReadBelow(partition));
+    private boolean isNew(int partition, long offset) {
+        return partition >= checkpoint.getReadBelowCount() || offset >= checkpoint.getReadBelow(partition);
     }
 
     /** A table's checkpoint is sent only here, since it must follow the totals that it belongs to. */
@@ -178,7 +210,10 @@ final class LiveRun {
             reportGroups(plan.result.computeGroups(), found);
             plan.totals.ifPresent(
                     totals -> totals.save(new RecordBuffer(link, target.getStateTopic(), RecordBuffer.REQUEST_BYTES)));
-            output.table(found, changedGroups, this::send);
+            output.table(found, changedGroups, () -> {
+                skipped.flush(checkpoint);
+                send();
+            });
             count(found);
             isTableStale = false;
             hasUncommitted = true;
@@ -198,7 +233,7 @@ final class LiveRun {
     private void endStep() {
         long written = output.takeWritten();
         checkpoint.setRows(checkpoint.getRows() + written);
-        hasUncommitted |= skipped.flush() || written > 0;
+        hasUncommitted |= skipped.flush(checkpoint) || written > 0;
         if (System.nanoTime() - reportedNanos > REPORT_NANOS) report();
         else if (hasUncommitted) send();
     }
@@ -250,15 +285,27 @@ final class LiveRun {
             unreported.computeIfAbsent(found.topic(), Problems::new).addAll(found);
     }
 
+    /**
+     * How a source's records are taken: for the first time, in a replay, or in a retry.
+     *
+     * @param origin where those that are skipped will be missing
+     * @param found counts their problems
+     */
+    private record Intake(RecordOrigin origin, Optional<WindowProgress> windows, Problems found, boolean isReplay) {}
+
     /** Follows one source. */
     private final class Reader {
+        private final RecordOrigin origin;
+        private final RunStatement statement;
         private final LivePlan.Source source;
         private final LiveCheckpoint.Builder position;
         private final Feed feed;
         private final Optional<WindowProgress> progress;
         private long refreshedNanos = System.nanoTime();
 
-        Reader(LivePlan.Source source, LiveCheckpoint.Builder position, RunStatement statement) {
+        Reader(int number, LivePlan.Source source, LiveCheckpoint.Builder position, RunStatement statement) {
+            origin = RecordOrigin.of(number);
+            this.statement = statement;
             this.source = source;
             this.position = position;
             feed = new Feed(link, position.getTopic(), position.getTopicId(), position.getReplayFromList());
@@ -267,19 +314,83 @@ final class LiveRun {
                             new WindowProgress(duck, windows, source.batch().name(), statement, position.build()));
         }
 
+        boolean hasOverlappingWindows() {
+            return source.windows()
+                    .map(LiveWindows::window)
+                    .filter(window -> !window.isSession() && window.slide() < window.size())
+                    .isPresent();
+        }
+
+        /** Gives retried records rows of their own in each window: a closed one cannot change, and a replay would not find them for an open one. */
+        void retry(RecordOrigin missing, List<PartitionRecords> batch) {
+            Problems found = new Problems(position.getTopic());
+            read(
+                    batch,
+                    new Intake(
+                            missing,
+                            source.windows()
+                                    .map(windows -> new WindowProgress(
+                                            duck,
+                                            windows,
+                                            source.batch().name(),
+                                            statement,
+                                            LiveCheckpoint.getDefaultInstance())),
+                            found,
+                            false));
+            source.windows().ifPresent(windows -> {
+                catchUpLatest();
+                windows.showDue(missing.endAfter(), missing.endUpTo());
+                output.setRetrying(true);
+                emitWindows(found);
+                output.setRetrying(false);
+                windows.clear();
+            });
+            count(found);
+        }
+
+        /** Rebuilds the open windows. A record that has counted so far and is no longer usable, as after ALTER, is skipped now. */
         void replay() {
             while (!feed.refresh()) continue;
             List<Long> readBelow = feed.withinLogs(position.getReadBelowList());
+            Set<Position> skippedBefore = feed.hasReached(readBelow) || checkpoint.getKeptRecords() == 0
+                    ? Set.of()
+                    : errors.skippedSince(
+                            origin.source(),
+                            feed.positions(),
+                            source.windows()
+                                    .filter(windows -> !windows.window().isSession())
+                                    .map(windows -> windows.openFrom(position.getClosedMicros()) / 1000)
+                                    .orElse(0L));
+            Intake intake = new Intake(
+                    origin.inOpenWindows(position.getClosedMicros()),
+                    progress,
+                    new Problems(position.getTopic()),
+                    true);
             while (!feed.hasReached(readBelow)) {
-                List<PartitionRecords> batch = feed.nextBelow(readBelow);
-                if (!batch.isEmpty())
-                    plan.result.bisect(
-                            batch, part -> take(part, Optional.empty()), (partition, record, reason) -> refreshIfDue());
+                List<PartitionRecords> batch = without(feed.nextBelow(readBelow), skippedBefore);
+                if (!batch.isEmpty()) plan.result.bisect(batch, part -> take(part, intake), culprits(intake));
             }
             progress.ifPresent(WindowProgress::endReplay);
             // The checkpoint has counted these.
             feed.takeSkipped((partition, record, reason) -> {});
-            progress.ifPresent(windows -> feed.countMissing(position.getReplayRecords() - windows.replayRecords()));
+            if (skipped.isWritten()) count(intake.found());
+            long leftOut = skippedBefore.size() + intake.found().records();
+            if (source.topic().compactionLagMillis().isPresent())
+                progress.ifPresent(
+                        windows -> feed.countMissing(position.getReplayRecords() - windows.replayRecords() - leftOut));
+        }
+
+        /** Fails if records are gone that the query still needed, unless it is lenient. */
+        private void countDeleted(Problems found) {
+            long records = feed.takeDeleted();
+            if (records > 0 && !isLenient)
+                throw new SqlFailure(
+                                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "up to " + records + " records of \"" + position.getTopic()
+                                        + "\" were deleted or compacted away while the query still needed them")
+                        .withHint(
+                                "Keep the topic's records for longer. To go on without these, give the query the option lenient = 'on', or a new start.");
+            found.add("been deleted or compacted away while the query still needed them", records);
         }
 
         /** Returns whether it has read anything. */
@@ -291,12 +402,14 @@ final class LiveRun {
                             progress.map(windows -> windows.newest(partition)).orElse(0L),
                     Math.max(1, Feed.BATCH_MILLIS / readers.size()));
             Problems found = new Problems(position.getTopic());
-            if (!batch.isEmpty()) read(batch, found);
+            countDeleted(found);
+            if (!batch.isEmpty()) read(batch, new Intake(origin, progress, found, false));
             progress.ifPresent(windows -> windows.close(feed, () -> {
+                countDeleted(found);
                 catchUpLatest();
                 emitWindows(found);
             }));
-            found.add("been deleted or compacted away while the query still needed them", feed.takeDeleted());
+            countDeleted(found);
             feed.takeSkipped((partition, record, reason) -> skipped.add(found, partition, record, reason));
             remark("been lost by their log after the query had read them", feed.takeTruncated());
             count(found);
@@ -325,18 +438,12 @@ final class LiveRun {
             else emit.accept(together);
         }
 
-        private void read(List<PartitionRecords> batch, Problems found) {
+        private void read(List<PartitionRecords> batch, Intake intake) {
             if (progress.isEmpty()) catchUpLatest();
-            ResultTable.Culprits culprits = (partition, record, reason) -> {
-                // A failure without any record is no record's fault.
-                if (found.records() == 0) take(List.of(), Optional.empty());
-                skipped.add(found, partition, record, reason);
-                refreshIfDue();
-            };
-            if (progress.isEmpty() && plan.totals.isEmpty()) emitRows(batch, found, culprits);
+            if (progress.isEmpty() && plan.totals.isEmpty()) emitRows(batch, intake);
             else {
-                batch.forEach(part -> progress.ifPresent(windows -> windows.expect(part.getPartition())));
-                plan.result.bisect(batch, part -> take(part, Optional.of(found)), culprits);
+                batch.forEach(part -> intake.windows().ifPresent(windows -> windows.expect(part.getPartition())));
+                plan.result.bisect(batch, part -> take(part, intake), culprits(intake));
                 if (!plan.readsTombstones)
                     remark(
                             "a tombstone, which totals and windows leave out; read latest."
@@ -348,11 +455,20 @@ final class LiveRun {
             isTableStale = true;
         }
 
-        private void emitRows(List<PartitionRecords> batch, Problems found, ResultTable.Culprits culprits) {
+        private ResultTable.Culprits culprits(Intake intake) {
+            return (partition, record, reason) -> {
+                // A failure without any record is no record's fault.
+                if (intake.found().records() == 0) take(List.of(), intake);
+                skipped.add(intake.found(), intake.origin(), partition, record, reason);
+                refreshIfDue();
+            };
+        }
+
+        private void emitRows(List<PartitionRecords> batch, Intake intake) {
             if (!plan.result.seeksFatalWork()) {
                 plan.result.clear();
-                plan.result.bisect(batch, part -> take(part, Optional.of(found)), culprits);
-                output.rows(found, batch);
+                plan.result.bisect(batch, part -> take(part, intake), culprits(intake));
+                output.rows(intake.found(), intake.origin(), batch);
                 return;
             }
             // Sending the rows may be the work that needs too much memory, so each piece sends its own.
@@ -362,42 +478,52 @@ final class LiveRun {
                     batch,
                     part -> {
                         plan.result.clear();
-                        take(part, Optional.of(found));
-                        output.rows(found, part);
+                        take(part, intake);
+                        output.rows(intake.found(), intake.origin(), part);
                     },
-                    culprits);
+                    culprits(intake));
         }
 
-        /** If it fails, it has had no effect. @param found empty for a replay */
-        private void take(List<PartitionRecords> records, Optional<Problems> found) {
-            Problems misfits = source.batch()
-                    .load(
-                            plan.readsTombstones
-                                    ? records
-                                    : records.stream()
-                                            .map(LiveRun::withoutTombstones)
-                                            .toList());
+        /** Leaves out the records with a bad value that the query would use. If it fails, it has had no effect. */
+        private void take(List<PartitionRecords> records, Intake intake) {
+            List<PartitionRecords> rows = plan.readsTombstones
+                    ? records
+                    : records.stream().map(LiveRun::withoutTombstones).toList();
+            Problems misfits = source.batch().load(rows);
+            Map<Position, List<BadValue>> bad = source.batch().badValues();
+            source.filter().removeUnwanted(bad, source.batch().name());
+            if (!bad.isEmpty()) misfits = source.batch().load(without(rows, bad.keySet()));
             source.probe().ifPresent(query -> duck.execute("CREATE OR REPLACE TEMP TABLE __probe AS " + query));
-            if (progress.isPresent()) progress.get().add(found.map(counts -> reports(records, counts)));
+            if (intake.windows().isPresent())
+                intake.windows()
+                        .get()
+                        .add(intake.isReplay() ? Optional.empty() : Optional.of(reports(records, intake)));
             else if (plan.totals.isPresent()) plan.totals.get().add();
             else plan.result.add();
-            found.ifPresent(counts -> counts.addAll(misfits));
+            if (!intake.isReplay()) intake.found().addAll(misfits);
+            if (bad.isEmpty()) return;
+            for (PartitionRecords part : rows)
+                for (FetchedRecord record : part.getRecordsList()) {
+                    List<BadValue> values = bad.get(new Position(part.getPartition(), record.getOffset()));
+                    if (values != null) skipped.add(intake.found(), intake.origin(), record, values.get(0));
+                }
         }
 
-        private WindowProgress.Reports reports(List<PartitionRecords> records, Problems found) {
-            Supplier<Map<String, FetchedRecord>> byPosition = Suppliers.memoize(() -> {
-                Map<String, FetchedRecord> all = new HashMap<>();
+        private WindowProgress.Reports reports(List<PartitionRecords> records, Intake intake) {
+            Supplier<Map<Position, FetchedRecord>> byPosition = Suppliers.memoize(() -> {
+                Map<Position, FetchedRecord> all = new HashMap<>();
                 for (PartitionRecords part : records)
                     part.getRecordsList()
-                            .forEach(record -> all.put(part.getPartition() + "/" + record.getOffset(), record));
+                            .forEach(record -> all.put(new Position(part.getPartition(), record.getOffset()), record));
                 return all;
             });
             return new WindowProgress.Reports() {
                 @Override
                 public void untimed(long rows) {
-                    found.add(
-                            "no valid time for the window, or one that is more than an hour ahead, and so no window",
-                            rows);
+                    intake.found()
+                            .add(
+                                    "no valid time for the window, or one that is more than an hour ahead, and so no window",
+                                    rows);
                 }
 
                 @Override
@@ -406,12 +532,28 @@ final class LiveRun {
                 }
 
                 @Override
-                public void dropped(int partition, long offset, String reason) {
+                public void invalid(int partition, long offset) {
+                    keep(
+                            intake.origin(),
+                            new Position(partition, offset),
+                            "it has " + WindowCall.INVALID_TIME + ", or one that is more than an hour ahead");
+                }
+
+                @Override
+                public void late(int partition, long offset, long closed) {
+                    keep(
+                            intake.origin().late(closed),
+                            new Position(partition, offset),
+                            "it came after its window had closed");
+                }
+
+                private void keep(RecordOrigin missing, Position at, String reason) {
                     if (skipped.isWritten())
                         skipped.write(
-                                found.topic(),
-                                partition,
-                                Objects.requireNonNull(byPosition.get().get(partition + "/" + offset)),
+                                position.getTopic(),
+                                Optional.of(missing),
+                                at.partition(),
+                                Objects.requireNonNull(byPosition.get().get(at)),
                                 reason);
                 }
             };
@@ -428,6 +570,21 @@ final class LiveRun {
             feed.refresh();
             refreshedNanos = System.nanoTime();
         }
+    }
+
+    /** Returns the batch without these records, and without the partitions that then have none. */
+    private static List<PartitionRecords> without(List<PartitionRecords> batch, Set<Position> positions) {
+        if (positions.isEmpty()) return batch;
+        return batch.stream()
+                .map(part -> part.toBuilder()
+                        .clearRecords()
+                        .addAllRecords(part.getRecordsList().stream()
+                                .filter(record ->
+                                        !positions.contains(new Position(part.getPartition(), record.getOffset())))
+                                .toList())
+                        .build())
+                .filter(part -> part.getRecordsCount() > 0)
+                .toList();
     }
 
     private static long tombstones(List<PartitionRecords> batch) {

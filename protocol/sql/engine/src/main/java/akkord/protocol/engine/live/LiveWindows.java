@@ -127,6 +127,13 @@ final class LiveWindows {
                 + window.windows("FROM " + kept, alias, closedBefore, closedNow));
     }
 
+    /** Forgets all rows. */
+    void clear() {
+        keep(toKeep("false"));
+        showDue(0, 0);
+        unmerged = 0;
+    }
+
     /** Drops what only closed windows need, by copying the rest. Returns the oldest time that is still needed. */
     long keepOpen(long closed) {
         String open = "SELECT * FROM " + kept + " WHERE " + TIME + " >= " + openFrom(closed);

@@ -84,7 +84,9 @@ final class WindowProgress {
 
         void inSeconds(long rows);
 
-        void dropped(int partition, long offset, String reason);
+        void invalid(int partition, long offset);
+
+        void late(int partition, long offset, long closed);
     }
 
     /** Notes that the partition has new records. Unless one becomes a row with a time, they hold no window open. */
@@ -152,10 +154,10 @@ final class WindowProgress {
             duck.query(
                     "SELECT _partition, _offset FROM " + batch + " WHERE NOT coalesce(" + TIME + " <= " + timeMax
                             + ", false)",
-                    row -> to.dropped(row.getInt(1), row.getLong(2), "it has no valid time for the window"));
+                    row -> to.invalid(row.getInt(1), row.getLong(2)));
         for (Behind row : behind) {
             if (row.isLate()) late++;
-            if (row.isLate()) to.dropped(row.partition(), row.offset(), "it came after its window had closed");
+            if (row.isLate()) to.late(row.partition(), row.offset(), closed);
         }
     }
 

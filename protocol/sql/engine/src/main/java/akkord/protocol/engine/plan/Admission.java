@@ -39,6 +39,8 @@ final class Admission {
             "write_log",
             "getenv",
             "akkord_count",
+            "akkord_fail",
+            "pg_checked",
             "akkord_rounded",
             "akkord_long_number",
             "pg_count_rounded",

@@ -192,7 +192,7 @@ final class ColumnNames {
     private final Set<Column> merged = Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
     private final Map<JsonNode, List<Column>> subqueries = new java.util.IdentityHashMap<>();
-    private boolean hasDivision;
+    private int divisions;
 
     /**
      * @param keepsFractions false divides a column of whole numbers as integers
@@ -248,7 +248,7 @@ final class ColumnNames {
         names.hidden.finish();
         QuotedLiterals.checkCounts(query);
         return new Findings(
-                names.hasDivision,
+                names.divisions,
                 names.arithmetic.needsTypes() || names.quoted.hasLongTime(),
                 names.arithmetic.mayBeBinary(),
                 names.arithmetic.approximates(),
@@ -260,10 +260,10 @@ final class ColumnNames {
                 plan -> TypeNames.showResult(plan, result, names.padded));
     }
 
-    /** Whether the query divides a JSON number, {@link JsonArithmetic#mayBeBinary}, {@link JsonArithmetic#hasUntypedQuotient},
+    /** How often the query divides a JSON number, {@link JsonArithmetic#mayBeBinary}, {@link JsonArithmetic#hasUntypedQuotient},
      * {@link QuotedLiterals#mayRoundText}, and the rewrites that must wait until the topics are replaced. */
     record Findings(
-            boolean hasDivision,
+            int divisions,
             boolean needsTypes,
             boolean mayBeBinary,
             boolean approximates,
@@ -474,7 +474,7 @@ final class ColumnNames {
         if (topic != null) {
             if (name.isEmpty()) name = topic.topic().substring(topic.topic().lastIndexOf('.') + 1);
             for (RecordColumn column : RecordColumn.values())
-                if (column != RecordColumn.TOMBSTONE)
+                if (!column.isHidden())
                     columns.add(new Column(
                                     "",
                                     column.columnName(),
@@ -683,7 +683,7 @@ final class ColumnNames {
         followJsonb(expression, column, scopes);
         scales.follow(expression, arithmetic::rewrite);
         if (jsonNumbers.contains(node) && Set.of("/", "//").contains(Trees.functionName(node))) {
-            hasDivision = true;
+            divisions++;
             if (rules.keepsFractions()) TreeDialect.wrap(duck, (ObjectNode) node.at("/children/0"), "pg_float8");
         }
         if (List.of(TreeDialect.TEXT, TreeDialect.OUTPUT).contains(Trees.functionName(node))

@@ -9,14 +9,17 @@ import akkord.protocol.engine.dialect.TreeDialect;
 import akkord.protocol.engine.duckdb.DuckSession;
 import akkord.protocol.engine.duckdb.NumericText;
 import akkord.protocol.engine.duckdb.ResultType;
+import akkord.protocol.engine.duckdb.RowSource;
 import akkord.protocol.engine.duckdb.Trees;
 import akkord.protocol.engine.iceberg.TableAndTail;
+import akkord.protocol.engine.topic.BadValue;
 import akkord.protocol.engine.topic.FieldType;
 import akkord.protocol.engine.topic.Problems;
 import akkord.protocol.engine.topic.ReadRange;
 import akkord.protocol.engine.topic.TopicSnapshot;
 import akkord.protocol.engine.topic.TopicTable;
 import akkord.protocol.engine.topic.Topics;
+import akkord.protocol.engine.topic.ValueChecks;
 import akkord.protocol.grpc.engine.EngineSetup;
 import akkord.protocol.grpc.engine.RunStatement;
 import akkord.protocol.grpc.v1.SqlNotice;
@@ -49,6 +52,7 @@ public final class Planner {
     private final TreeDialect dialect;
     private final ErrorDialect errors;
     private final Views views;
+    private final ValueChecks checks;
     private final String definedView;
 
     private final boolean isLive;
@@ -65,7 +69,7 @@ public final class Planner {
     private boolean mayRoundText;
     private boolean needsIntegers;
     private boolean checksLiterals;
-    private boolean hasDivision;
+    private int divisions;
     private boolean hasDecimals;
     private boolean mayBeBinary;
     private boolean roundsDecimals;
@@ -85,7 +89,8 @@ public final class Planner {
         views = new Views(duck, this::topic, this::parseView, statement.getCheckpoint());
         definedView = statement.getDefinesView();
         isLive = statement.hasLive();
-        dialect = new TreeDialect(duck, statement.getUser(), setup.getVersion());
+        dialect = new TreeDialect(duck, statement.getUser(), setup.getVersion(), topics.isLenient());
+        checks = new ValueChecks(duck);
         errors = new ErrorDialect(request.getStatement());
     }
 
@@ -133,8 +138,10 @@ public final class Planner {
     }
 
     private ObjectNode parse(String statement) {
-        return views.expand(
+        ObjectNode query = views.expand(
                 translate(request.toBuilder().setStatement(statement).build()), "");
+        topics.tolerate(HarmlessValues.in(query));
+        return query;
     }
 
     private ObjectNode parseView(String text) {
@@ -167,7 +174,7 @@ public final class Planner {
                 return withOperandTypes(bind);
             } catch (DuckSession.Failed failed) {
                 Optional<String> missing = ErrorDialect.missingColumn(failed);
-                if (missing.isEmpty() && hasDivision && !needsIntegers) needsIntegers = true;
+                if (missing.isEmpty() && divisions > 0 && !needsIntegers) needsIntegers = true;
                 else if (missing.isEmpty() || !(topics.findRareColumns() || topics.findFormerName(missing.get()))) {
                     if (hasTriedWide
                             || missing.filter(ColumnNames.JSON_EACH_COLUMNS::contains)
@@ -223,7 +230,7 @@ public final class Planner {
         mayMisreadLiterals = Trees.any(query, QuotedLiterals::needsCheck);
         resolved = Optional.of(found);
         mayRoundText = found.mayRoundText();
-        hasDivision = found.hasDivision();
+        divisions = found.divisions();
         mayBeBinary = found.mayBeBinary();
         expressionNotices = Trees.notices(query);
         mayRefuseText = Trees.any(query, node -> node.has(NumericFormulas.UNCERTAIN_NOTE));
@@ -262,6 +269,14 @@ public final class Planner {
         if (isLive && mayRefuseText) throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, NumericText.REFUSAL);
         if (mayMisreadLiterals) QuotedLiterals.check(plan);
         roundsDecimals = hasDecimals && ImplicitRounding.isIn(plan);
+        if (roundsDecimals && !topics.isLenient())
+            throw new SqlFailure(
+                    SqlState.DATATYPE_MISMATCH,
+                    "the statement combines numeric values of different scales, and would round them to the smaller scale; cast them to one type, such as numeric(38, 12)");
+        if (needsIntegers && divisions > 1 && !topics.isLenient())
+            throw new SqlFailure(
+                    SqlState.DATATYPE_MISMATCH,
+                    "the statement needs an integer quotient, and its other divisions would drop their fractions too; write div(a, b) where an integer is meant");
         return columns;
     }
 
@@ -396,13 +411,25 @@ public final class Planner {
     }
 
     private String select(TableReference reference, TopicSnapshot topic, TopicTable table, ReadRange range) {
-        String scan = duck.register(
-                reference.isLatest()
-                        ? topic.latestRows(table, range)
-                        : topic.rows(table, range, !reference.testsForTombstones()));
+        RowSource rows = reference.isLatest()
+                ? topic.latestRows(table, range)
+                : topic.rows(table, range, !reference.testsForTombstones());
         return reference.isLatest() && !topic.isLookup(range)
-                ? TopicTable.latest(table.select(scan, column -> true))
-                : table.select(scan);
+                ? checks.select(table, rows, column -> true, TopicTable::latest)
+                : checks.select(table, rows, TopicTable::isShown, all -> all);
+    }
+
+    /** Adds the column {@link WindowCall#TIME} to the rows. @param mayFail whether an invalid time fails a statement that is not lenient */
+    public String timed(WindowCall window, TableReference reference, String rows, boolean mayFail) {
+        boolean isStrict = !topics.isLenient();
+        return window.timed(
+                duck,
+                rows,
+                reference.alias(),
+                isStrict,
+                isStrict && mayFail
+                        ? checks.failure(BadValue.Kind.TIME, reference.name(), WindowCall.INVALID_TIME)
+                        : "NULL");
     }
 
     private String windowed(TableReference reference, TopicSnapshot topic, String rows) {
@@ -410,7 +437,7 @@ public final class Planner {
         WindowCall window = WindowCall.of(duck, reference);
         Problems problems = topic.newProblems();
         String counted = duck.counting(() -> problems.add(WindowCall.WITHOUT_TIME, 1), WindowCall.TIME);
-        String timed = "SELECT * FROM (" + window.timed(duck, rows, reference.alias()) + ") WHERE CASE WHEN "
+        String timed = "SELECT * FROM (" + timed(window, reference, rows, true) + ") WHERE CASE WHEN "
                 + WindowCall.TIME + " IS NULL THEN " + counted + " WHEN " + WindowCall.IN_SECONDS + " THEN NOT "
                 + duck.counting(() -> problems.add(WindowCall.SECONDS, 1), WindowCall.TIME) + " ELSE true END";
         return window.windows(timed, reference.alias());

@@ -25,6 +25,9 @@ public record WindowCall(String time, long slide, long size, List<String> keys) 
     /** The column of {@link #timed}. */
     public static final String TIME = "__time";
 
+    public static final String INVALID_TIME =
+            "no valid time for the window (a number counts as milliseconds since 1970: write to_timestamp(time) for seconds)";
+
     public static final String WITHOUT_TIME = "no valid time for the window, and so no window";
 
     /** Whether {@link #TIME} is in the first months of 1970, where the seconds of the years 1973 to 2286 land if they are taken for milliseconds. */
@@ -91,11 +94,17 @@ public record WindowCall(String time, long slide, long size, List<String> keys) 
         return slide == 0;
     }
 
-    /** Adds the column {@link #TIME} to a query's rows. It is NULL if the time is missing or invalid. */
-    public String timed(DuckSession duck, String rows, String alias) {
+    /**
+     * Adds the column {@link #TIME} to a query's rows. It is NULL if the time is missing or invalid.
+     *
+     * @param refusesSeconds whether a number is invalid if it is {@link #IN_SECONDS}
+     * @param ifInvalid an expression that is evaluated for a time that is present but invalid
+     */
+    public String timed(DuckSession duck, String rows, String alias, boolean refusesSeconds, String ifInvalid) {
         String from = " FROM (" + rows + ") AS " + Lexer.quoteName(alias);
         String type = duck.describe("SELECT " + time + from).get(0).type();
-        String micros = type.matches("VARCHAR|DATE|TIMESTAMP.*")
+        boolean isNumber = !type.matches("VARCHAR|DATE|TIMESTAMP.*");
+        String micros = !isNumber
                 ? "epoch_us(TRY_CAST(" + time + " AS TIMESTAMPTZ))"
                 : "TRY_CAST(floor(CAST(" + time + " AS DECIMAL(38,6)) * 1000) AS BIGINT)";
         if (type.equals("BIGINT")) micros = "TRY_CAST(CAST(" + time + " AS HUGEINT) * 1000 AS BIGINT)";
@@ -106,8 +115,10 @@ public record WindowCall(String time, long slide, long size, List<String> keys) 
                 .filter(name -> name.matches("(?i)window_(start|end)"))
                 .toList();
         return "SELECT *" + (hidden.isEmpty() ? "" : " EXCLUDE (" + String.join(", ", hidden) + ")")
-                + " REPLACE (CASE WHEN " + TIME + " BETWEEN 0 AND " + TIME_MAX + " THEN " + TIME + " END AS " + TIME
-                + ")" + " FROM (SELECT *, " + micros + " AS " + TIME + from + ")";
+                + " REPLACE (CASE WHEN " + TIME + " BETWEEN 0 AND " + TIME_MAX
+                + (refusesSeconds && isNumber ? " AND NOT " + IN_SECONDS : "") + " THEN " + TIME + " WHEN " + time
+                + " IS NOT NULL THEN CAST(" + ifInvalid + " AS BIGINT) END AS " + TIME + ")" + " FROM (SELECT *, "
+                + micros + " AS " + TIME + from + ") AS " + Lexer.quoteName(alias);
     }
 
     /**

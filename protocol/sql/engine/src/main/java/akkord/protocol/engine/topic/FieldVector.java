@@ -3,20 +3,31 @@ package akkord.protocol.engine.topic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import akkord.protocol.engine.duckdb.ResultType;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.duckdb.DuckDBWritableVector;
 
 /** The values of one field for a chunk of rows. A row is NULL until it gets a value. */
 final class FieldVector {
 
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final Set<FieldType.Kind> UNQUOTED_KINDS =
+            EnumSet.of(FieldType.Kind.BOOLEAN, FieldType.Kind.INTEGER, FieldType.Kind.DOUBLE, FieldType.Kind.DECIMAL);
+    private static final Pattern NUMBER_OR_BOOLEAN =
+            Pattern.compile("true|false|-?(0|[1-9]\\d{0,99})(\\.\\d{1,100})?([eE][-+]?\\d{1,3})?");
+
     private final FieldType type;
     private final boolean isInferred;
-    private final String misfit;
-    private final String rounded;
+    private final boolean isDeclared;
+    private final TopicTable.Field field;
     private boolean isRounded;
     private final boolean[] present;
 
@@ -25,26 +36,50 @@ final class FieldVector {
 
     private final byte[][] texts;
 
-    FieldVector(TopicTable.Field field, int rows) {
+    /** The field's position in its table. */
+    final int number;
+
+    FieldVector(TopicTable.Field field, int number, int rows) {
+        this.field = field;
+        this.number = number;
         type = field.type();
         isInferred = field.isInferred();
+        isDeclared = field.declared().isPresent();
         present = new boolean[rows];
         numbers = new long[rows];
         texts = new byte[rows][];
-        misfit = "a field \"" + field.name() + "\" that is not "
-                + switch (type.kind()) {
-                    case TEXT -> "a string, and is read as its JSON text";
-                    case JSON -> "an object or an array, and is read as json";
-                    default ->
-                        "of the type " + ResultType.of(type.sql()).element().longName() + ", and is read as NULL";
-                }
-                + (isInferred ? "; other records gave the column its type, and CREATE TABLE can declare another" : "");
-        rounded = "a field \"" + field.name() + "\" with more digits than double precision holds, which is rounded";
     }
 
-    /** The fault of a record for which {@link #read} returns false. */
-    String misfit() {
-        return isRounded ? rounded : misfit;
+    String column() {
+        return field.column();
+    }
+
+    /** Describes the value for which {@link #read} has just returned false. */
+    BadValue misfit(int partition, long offset) {
+        String fault = "a field \"" + field.name() + "\" ";
+        String whenLenient;
+        if (isRounded) {
+            fault += "with more digits than double precision holds";
+            whenLenient = ", which is rounded";
+        } else {
+            fault += "that is not "
+                    + switch (type.kind()) {
+                        case TEXT -> "a string";
+                        case JSON -> "an object or an array";
+                        default ->
+                            "of the type " + ResultType.of(type.sql()).element().longName();
+                    };
+            whenLenient = ", and is read as "
+                    + switch (type.kind()) {
+                        case TEXT -> "its JSON text";
+                        case JSON -> "json";
+                        default -> "NULL";
+                    }
+                    + (isInferred
+                            ? "; other records gave the column its type, and CREATE TABLE can declare another"
+                            : "");
+        }
+        return new BadValue(BadValue.Kind.FIELD, partition, offset, fault, whenLenient, List.of(field.column()));
     }
 
     void clear(int row) {
@@ -57,6 +92,8 @@ final class FieldVector {
         clear(row);
         isRounded = false;
         if (token == JsonToken.VALUE_NULL) return true;
+        if (token == JsonToken.VALUE_STRING && isDeclared && UNQUOTED_KINDS.contains(type.kind()))
+            return readUnquoted(row, value.getText());
         return switch (type.kind()) {
             case BOOLEAN -> token.isBoolean() && set(row, value.getBooleanValue() ? 1 : 0);
             case INTEGER ->
@@ -75,10 +112,21 @@ final class FieldVector {
                         token.isStructStart()
                                 ? raw(value, json)
                                 : value.getText().getBytes(UTF_8));
-                yield token == JsonToken.VALUE_STRING;
+                yield token == JsonToken.VALUE_STRING || isDeclared;
             }
             case JSON, JSONB -> set(row, raw(value, json)) && (token.isStructStart() || !isInferred);
         };
+    }
+
+    /** A declared column also takes its values in quotes, such as "100". */
+    private boolean readUnquoted(int row, String text) throws IOException {
+        String unquoted = text.strip();
+        if (!NUMBER_OR_BOOLEAN.matcher(unquoted).matches()) return false;
+        byte[] json = unquoted.getBytes(UTF_8);
+        try (JsonParser value = JSON.createParser(json)) {
+            value.nextToken();
+            return read(row, value, json, false);
+        }
     }
 
     void flush(DuckDBWritableVector vector, int rows) {
@@ -113,7 +161,7 @@ final class FieldVector {
     }
 
     private boolean setDouble(int row, JsonParser number) throws IOException {
-        isRounded = !NumberSize.fitsDouble(number);
+        isRounded = !NumberSize.fitsDouble(number) && (!isDeclared || !Double.isFinite(number.getDoubleValue()));
         return setDouble(row, number.getDoubleValue()) && !isRounded;
     }
 

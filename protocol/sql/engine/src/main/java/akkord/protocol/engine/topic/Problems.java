@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Counts the records of one topic that could not be read as they are, by what was wrong. Any thread. */
 public final class Problems {
-
-    public static final String MALFORMED_BATCH = "a malformed batch, which was skipped and counts as one record";
 
     private static final class Count {
         long records;
@@ -17,10 +17,30 @@ public final class Problems {
     }
 
     private final String topic;
+    private final Predicate<BadValue> isTolerated;
+    private final Consumer<BadValue> reject;
     private final Map<String, Count> counts = new LinkedHashMap<>();
 
+    /** Counts bad values like any other problem. */
     public Problems(String topic) {
+        this(topic, bad -> true, bad -> {});
+    }
+
+    /** @param reject takes the bad values that are not tolerated, instead of the counts */
+    public Problems(String topic, Predicate<BadValue> isTolerated, Consumer<BadValue> reject) {
         this.topic = topic;
+        this.isTolerated = isTolerated;
+        this.reject = reject;
+    }
+
+    boolean tolerates(BadValue bad) {
+        return isTolerated.test(bad);
+    }
+
+    /** @param records how many records have it, of which this is the first */
+    public void add(BadValue bad, long records) {
+        if (tolerates(bad)) add(bad.fault() + bad.whenLenient(), records, bad.partition(), bad.offset());
+        else if (records > 0) reject.accept(bad);
     }
 
     public String topic() {

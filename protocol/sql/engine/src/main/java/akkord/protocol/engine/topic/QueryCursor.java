@@ -145,10 +145,14 @@ final class QueryCursor implements RecordCursor {
         for (QueryProgress step : response.getProgressList()) {
             if (step.hasError()) throw SessionLink.failure(step.getError());
             problems.add(
-                    Problems.MALFORMED_BATCH,
-                    step.getUnreadableBatches(),
-                    step.getPartition(),
-                    step.getUnreadableOffset());
+                    new BadValue(
+                            BadValue.Kind.OTHER,
+                            step.getPartition(),
+                            step.getUnreadableOffset(),
+                            "a malformed batch",
+                            ", which was skipped and counts as one record",
+                            List.of()),
+                    step.getUnreadableBatches());
             advanceTo(step.getFromOffset());
         }
         records = response.getRecordsList().iterator();

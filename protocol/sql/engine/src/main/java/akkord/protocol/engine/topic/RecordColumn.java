@@ -14,7 +14,9 @@ public enum RecordColumn {
     VALUE("_value", DuckDBColumnType.VARCHAR, "VARCHAR"),
     HEADERS("_headers", DuckDBColumnType.VARCHAR, "JSON"),
     /** Not shown to users. Lets the latest values be found without copying {@link #VALUE}. */
-    TOMBSTONE("__tombstone", DuckDBColumnType.BOOLEAN, "BOOLEAN");
+    TOMBSTONE("__tombstone", DuckDBColumnType.BOOLEAN, "BOOLEAN"),
+    /** Not shown to users. See {@link ValueChecks}. */
+    BAD_VALUES("__bad_values", DuckDBColumnType.VARCHAR, "VARCHAR");
 
     private final String columnName;
     private final DuckDBColumnType vector;
@@ -28,6 +30,10 @@ public enum RecordColumn {
 
     public static boolean isNamed(String name) {
         return Stream.of(values()).anyMatch(column -> column.columnName.equalsIgnoreCase(name));
+    }
+
+    public boolean isHidden() {
+        return this == TOMBSTONE || this == BAD_VALUES;
     }
 
     public String columnName() {

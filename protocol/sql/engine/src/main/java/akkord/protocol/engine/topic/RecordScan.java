@@ -10,10 +10,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -49,7 +50,14 @@ final class RecordScan implements RowSource.Scan {
 
     private final FetchedRecord[] records = new FetchedRecord[CHUNK_ROWS];
     private final int[] partitions = new int[CHUNK_ROWS];
-    private final List<String> misfits = new ArrayList<>();
+
+    /** The bad values of the present record, by their fields. */
+    private final Map<FieldVector, BadValue> misfits = new LinkedHashMap<>();
+
+    /** By row: the text of {@link RecordColumn#BAD_VALUES}. Null unless the statement reads that column, and so checks the values itself. */
+    private final byte @Nullable [][] badValues;
+
+    private boolean hasFieldWithoutColumn;
     private final JsonObjects.FieldReader reader = this::readField;
     private byte[] json = new byte[0];
     private boolean isDecoded;
@@ -62,9 +70,11 @@ final class RecordScan implements RowSource.Scan {
         this.cursor = cursor;
         this.problems = problems;
         for (int column : columns)
-            if (column >= RECORD.length) fields.put(field(column).name(), new FieldVector(field(column), CHUNK_ROWS));
+            if (column >= RECORD.length)
+                fields.put(field(column).name(), new FieldVector(field(column), column - RECORD.length, CHUNK_ROWS));
         if (Arrays.stream(columns).allMatch(column -> column == RecordColumn.PARTITION.ordinal()))
             cursor.omitContents();
+        badValues = Ints.contains(columns, RecordColumn.BAD_VALUES.ordinal()) ? new byte[CHUNK_ROWS][] : null;
         vectors = fields.values().toArray(FieldVector[]::new);
         readsAllFields = !table.isDeclared() && fields.size() == table.fields().size();
     }
@@ -88,6 +98,7 @@ final class RecordScan implements RowSource.Scan {
             else Objects.requireNonNull(fields.get(field(columns[i]).name())).flush(chunk.vector(i), rows);
         }
         Arrays.fill(records, 0, rows, null);
+        if (badValues != null) Arrays.fill(badValues, 0, rows, null);
         return rows;
     }
 
@@ -104,30 +115,52 @@ final class RecordScan implements RowSource.Scan {
         for (FieldVector vector : vectors) vector.clear(rows);
         if (!record.hasValue()) return;
         misfits.clear();
+        hasFieldWithoutColumn = false;
         RecordDecoder.Decoded decoded = decoder.value(record);
         byte[] plain = decoded == null ? record.getValue().toByteArray() : decoded.json();
         if (plain == null) {
-            count("a value that does not match its schema, whose fields are read as NULL", rows);
+            reportWholeValue("a value that does not match its schema");
             return;
         }
         json = plain;
         isDecoded = decoded != null;
         if (JsonObjects.read(json, reader)) {
-            for (int i = 0; i < misfits.size(); i++) count(misfits.get(i), rows);
+            if (hasFieldWithoutColumn)
+                count("a field without a column (akkord.sql.columns-max), which only _value shows", rows);
+            if (!misfits.isEmpty()) report(List.copyOf(misfits.values()), misfits.keySet());
             return;
         }
         for (FieldVector vector : vectors) vector.clear(rows);
         String what = Utf8.isWellFormed(json) ? "a JSON object" : "UTF-8";
-        count("a value that is not " + what + ", whose fields are read as NULL", rows);
+        reportWholeValue("a value that is not " + what);
+    }
+
+    private void reportWholeValue(String fault) {
+        List<FieldVector> all = List.of(vectors);
+        report(
+                List.of(new BadValue(
+                        BadValue.Kind.WHOLE_VALUE,
+                        partitions[rows],
+                        records[rows].getOffset(),
+                        fault,
+                        ", whose fields are read as NULL",
+                        all.stream().map(FieldVector::column).toList())),
+                all);
+    }
+
+    private void report(List<BadValue> found, Collection<FieldVector> unknown) {
+        if (badValues == null || problems.tolerates(found.get(0))) found.forEach(bad -> problems.add(bad, 1));
+        else
+            badValues[rows] = ValueChecks.describe(
+                            unknown.stream().map(vector -> vector.number).toList(), found.get(0), table.topic())
+                    .getBytes(UTF_8);
     }
 
     private void readField(String name, JsonParser value) throws IOException {
         FieldVector vector = fields.get(name);
-        String misfit = null;
-        if (vector != null && !vector.read(rows, value, json, isDecoded)) misfit = vector.misfit();
-        if (vector == null && readsAllFields)
-            misfit = "a field without a column (akkord.sql.columns-max), which only _value shows";
-        if (misfit != null && !misfits.contains(misfit)) misfits.add(misfit);
+        if (vector == null) hasFieldWithoutColumn = readsAllFields;
+        else if (!vector.read(rows, value, json, isDecoded))
+            misfits.put(vector, vector.misfit(partitions[rows], records[rows].getOffset()));
     }
 
     private void write(RecordColumn column, DuckDBWritableVector vector) {
@@ -147,6 +180,7 @@ final class RecordScan implements RowSource.Scan {
                 case VALUE -> {
                     if (record.hasValue()) texts[row] = text(decoder.value(record), record.getValue(), "a _value", row);
                 }
+                case BAD_VALUES -> texts[row] = Objects.requireNonNull(badValues)[row];
                 case HEADERS -> texts[row] = headers(record, row);
             }
         }
@@ -157,7 +191,16 @@ final class RecordScan implements RowSource.Scan {
         long millis = records[row].getTimestampMs();
         if (millis >= 0 && millis <= TIMESTAMP_MAX) vector.setLong(row, millis * 1000);
         else vector.setNull(row);
-        if (millis > TIMESTAMP_MAX) count("a timestamp after the year 9999, which is read as NULL", row);
+        if (millis > TIMESTAMP_MAX)
+            problems.add(
+                    new BadValue(
+                            BadValue.Kind.OTHER,
+                            partitions[row],
+                            records[row].getOffset(),
+                            "a timestamp after the year 9999",
+                            ", which is read as NULL",
+                            List.of("_timestamp")),
+                    1);
     }
 
     /** A decoded string loses its quotes, so that such keys can be compared and joined. */

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -54,6 +55,7 @@ public final class TopicSnapshot {
 
     private final String declared;
     private final Schemas schemas;
+    private final Predicate<BadValue> isTolerated;
     private final boolean isAsWritten;
     private final List<Problems> problems = new CopyOnWriteArrayList<>();
 
@@ -70,11 +72,13 @@ public final class TopicSnapshot {
             EngineSetup setup,
             TopicState state,
             Schemas schemas,
+            Predicate<BadValue> isTolerated,
             Optional<TopicColumns> stored,
             boolean isAsWritten,
             Progress discovery,
             Progress scans) {
         this.schemas = schemas;
+        this.isTolerated = isTolerated;
         this.isAsWritten = isAsWritten;
         this.link = link;
         this.setup = setup;
@@ -114,7 +118,7 @@ public final class TopicSnapshot {
 
     /** Returns the same records, each decoded by its own schema alone. */
     TopicSnapshot asWritten() {
-        return new TopicSnapshot(link, setup, state, schemas, stored, true, discovery, scans);
+        return new TopicSnapshot(link, setup, state, schemas, isTolerated, stored, true, discovery, scans);
     }
 
     /** What the node remembers, unless that came from another version of the table's schema, or from a schema that this user may not read. */
@@ -351,9 +355,16 @@ public final class TopicSnapshot {
                                 + (range.keys().size() == 1 ? " key" : " keys"));
     }
 
-    /** Counts that are reported with the statement's result. */
+    /** Whether the statement gets a notice for this value, and not an error. */
+    public boolean tolerates(BadValue bad) {
+        return isTolerated.test(bad);
+    }
+
+    /** Counts that are reported with the statement's result. A bad value that is not tolerated fails the statement. */
     public Problems newProblems() {
-        Problems added = new Problems(name());
+        Problems added = new Problems(name(), isTolerated, bad -> {
+            throw bad.failure(name());
+        });
         problems.add(added);
         return added;
     }

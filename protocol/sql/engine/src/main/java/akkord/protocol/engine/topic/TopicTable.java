@@ -83,18 +83,30 @@ public record TopicTable(String topic, List<Field> fields, boolean decodesKeys, 
                     field.type().sql(),
                     field.type().kind() == FieldType.Kind.JSONB ? SqlType.JSONB.typeName() : ""));
         for (RecordColumn column : RECORD)
-            if (column != RecordColumn.TOMBSTONE)
-                columns.add(new DuckSession.Column(column.columnName(), column.sqlType()));
+            if (!column.isHidden()) columns.add(new DuckSession.Column(column.columnName(), column.sqlType()));
         return columns;
     }
 
     /** A query for all records. @param scan reads a row source of this table */
     public String select(String scan) {
-        return select(scan, column -> !column.equals(RecordColumn.TOMBSTONE.columnName()));
+        return select(scan, TopicTable::isShown);
+    }
+
+    /** Whether users see a column that {@link #select(String, Predicate)} offers. */
+    public static boolean isShown(String column) {
+        return !column.equals(RecordColumn.TOMBSTONE.columnName());
     }
 
     /** A query for some columns, which may include that of {@link RecordColumn#TOMBSTONE}. */
     public String select(String scan, Predicate<String> wanted) {
+        return select(scan, wanted, false);
+    }
+
+    String selectWithBadValues(String scan, Predicate<String> wanted) {
+        return select(scan, wanted, true);
+    }
+
+    private String select(String scan, Predicate<String> wanted, boolean hasBadValues) {
         StringJoiner list = new StringJoiner(", ", "SELECT ", " FROM " + scan);
         for (int i = 0; i < fields.size(); i++) {
             Field field = fields.get(i);
@@ -102,7 +114,8 @@ public record TopicTable(String topic, List<Field> fields, boolean decodesKeys, 
                 list.add(field.type().expression("c" + (RECORD.size() + i)) + " AS " + Lexer.quoteName(field.column()));
         }
         for (RecordColumn column : RECORD)
-            if (wanted.test(column.columnName())) list.add(column.expression() + " AS " + column.columnName());
+            if (column == RecordColumn.BAD_VALUES ? hasBadValues : wanted.test(column.columnName()))
+                list.add(column.expression() + " AS " + column.columnName());
         return list.toString();
     }
 

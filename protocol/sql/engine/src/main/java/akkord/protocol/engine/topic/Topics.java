@@ -32,10 +32,13 @@ public final class Topics {
     private final Progress discovery;
     private final Progress scans;
     private final Map<String, TopicSnapshot> snapshots = new LinkedHashMap<>();
+    private final boolean isLenient;
+    private Set<BadValue.Kind> harmless = Set.of(BadValue.Kind.TOMBSTONE);
     private @Nullable TableNames names;
 
     /** @param stored the columns of a named live query's topics */
-    public Topics(SessionLink link, EngineSetup setup, List<TopicColumns> stored) {
+    public Topics(SessionLink link, EngineSetup setup, List<TopicColumns> stored, boolean isLenient) {
+        this.isLenient = isLenient;
         this.stored = stored;
         this.link = link;
         this.setup = setup;
@@ -50,6 +53,16 @@ public final class Topics {
 
     public EngineSetup setup() {
         return setup;
+    }
+
+    /** Whether the statement gets a notice instead of an error where its result is incomplete. */
+    public boolean isLenient() {
+        return isLenient;
+    }
+
+    /** Names the kinds of bad values that cannot falsify this statement's result. */
+    public void tolerate(Set<BadValue.Kind> kinds) {
+        harmless = kinds;
     }
 
     /** Sorted. */
@@ -98,6 +111,13 @@ public final class Topics {
         List<TopicSnapshot> renaming = snapshots.values().stream()
                 .filter(topic -> topic.hasFormerName(column))
                 .toList();
+        if (!isLenient && !renaming.isEmpty())
+            throw new SqlFailure(
+                            SqlState.UNDEFINED_COLUMN,
+                            "column \"" + column + "\" does not exist: the schema of \""
+                                    + renaming.get(0).name() + "\" has renamed or removed it")
+                    .withHint(
+                            "Use its present name, which DESCRIBE shows. To read each record with the fields that it was written with: SET lenient = on.");
         renaming.forEach(topic -> snapshots.put(topic.name(), topic.asWritten()));
         return !renaming.isEmpty();
     }
@@ -138,6 +158,7 @@ public final class Topics {
                     setup,
                     state,
                     schemas,
+                    bad -> isLenient || harmless.contains(bad.kind()),
                     own,
                     own.filter(TopicColumns::getAsWritten).isPresent(),
                     discovery,

@@ -115,6 +115,7 @@ public final class SqlService {
                         complete(caller, statement),
                         reads(
                                 caller,
+                                statement,
                                 request -> turns.inTurn(
                                         caller.caller(),
                                         caller.service(Query.class).query(request))),
@@ -195,7 +196,8 @@ public final class SqlService {
             return named.execute(live.get(), request, caller);
         RunStatement.Builder statement = RunStatement.newBuilder()
                 .setRequest(request.toBuilder().setStatement(subscribe.select()))
-                .setLive(subscribe.options());
+                .setLive(subscribe.options().toBuilder()
+                        .setLenient(subscribe.options().getLenient() || request.getLenient()));
         return run(subscriptions, caller, statement)
                 .filter(FromEngine::hasResponse)
                 .map(FromEngine::getResponse);
@@ -223,12 +225,19 @@ public final class SqlService {
                 pool,
                 caller.caller(),
                 complete(caller, statement),
-                () -> reads(caller, request -> caller.service(Query.class).query(request)),
+                () -> reads(caller, statement, request -> caller.service(Query.class)
+                        .query(request)),
                 NodeMemory.of(context.system()));
     }
 
-    private TopicReads reads(CallerServices caller, Query search) {
-        return new TopicReads(context, caller, search, columns, settings.liveRecordBytesMax());
+    private TopicReads reads(CallerServices caller, RunStatement.Builder statement, Query search) {
+        return new TopicReads(
+                context,
+                caller,
+                new ErrorsAccess(named(), statement.build(), context.rights(caller.caller())),
+                search,
+                columns,
+                settings.liveRecordBytesMax());
     }
 
     private RunStatement complete(CallerServices caller, RunStatement.Builder statement) {

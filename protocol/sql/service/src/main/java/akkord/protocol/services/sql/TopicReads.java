@@ -32,10 +32,12 @@ import akkord.protocol.grpc.v1.Query;
 import akkord.protocol.grpc.v1.QueryResponse;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.security.Caller;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
 import akkord.protocol.security.Rights;
 import akkord.protocol.services.access.CallerServices;
+import akkord.protocol.services.access.Login;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.sql.process.EngineCalls;
@@ -44,11 +46,13 @@ import akkord.protocol.time.Stages;
 import com.google.common.cache.Cache;
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -60,6 +64,11 @@ final class TopicReads implements EngineCalls {
     private final SqlContext context;
     private final CallerServices caller;
     private final Query search;
+    private final ErrorsAccess errors;
+
+    /** The topics for errors that the statement has been allowed to read with the node's rights. */
+    private final Set<String> opened = ConcurrentHashMap.newKeySet();
+
     private final Rights rights;
     private final long recordBytesMax;
     private final Cache<String, TopicColumns> columns;
@@ -72,6 +81,7 @@ final class TopicReads implements EngineCalls {
     TopicReads(
             SqlContext context,
             CallerServices caller,
+            ErrorsAccess errors,
             Query search,
             Cache<String, TopicColumns> columns,
             long recordBytesMax) {
@@ -79,6 +89,7 @@ final class TopicReads implements EngineCalls {
         this.context = context;
         this.caller = caller;
         this.search = search;
+        this.errors = errors;
         this.rights = context.rights(caller.caller());
         this.columns = columns;
     }
@@ -128,15 +139,20 @@ final class TopicReads implements EngineCalls {
     }
 
     private CompletionStage<FetchResponse> fetch(FetchRequest request) {
-        return caller.service(Fetch.class).fetch(request).thenApply(response -> {
-            response.getPartitionsList().forEach(partition -> checkNotRecreated(partition.getTopic()));
-            return response.toBuilder()
-                    .clearPartitions()
-                    .addAllPartitions(response.getPartitionsList().stream()
-                            .map(this::upToOversized)
-                            .toList())
-                    .build();
-        });
+        boolean isOpened =
+                request.getPartitionsList().stream().allMatch(partition -> opened.contains(partition.getTopic()));
+        return (isOpened ? asNode() : caller)
+                .service(Fetch.class)
+                .fetch(request)
+                .thenApply(response -> {
+                    response.getPartitionsList().forEach(partition -> checkNotRecreated(partition.getTopic()));
+                    return response.toBuilder()
+                            .clearPartitions()
+                            .addAllPartitions(response.getPartitionsList().stream()
+                                    .map(this::upToOversized)
+                                    .toList())
+                            .build();
+                });
     }
 
     /** Ends the records at one that would fill the engine's heap, and reports that one as skipped. */
@@ -174,7 +190,10 @@ final class TopicReads implements EngineCalls {
     }
 
     private SinkQueueWithCancel<QueryResponse> open(NodeCall call, ActorSystem<?> system) {
-        SinkQueueWithCancel<QueryResponse> query = search.query(call.getQuery())
+        boolean isOpened = call.getQuery().getTopicsCount() == 1
+                && opened.contains(call.getQuery().getTopics(0).getName());
+        SinkQueueWithCancel<QueryResponse> query = (isOpened ? asNode().service(Query.class) : search)
+                .query(call.getQuery())
                 .map(response -> call.getOnlyCounts() ? emptied(response) : response)
                 .runWith(Sink.<QueryResponse>queue().withAttributes(Attributes.inputBuffer(1, 1)), system);
         queries.put(call.getId(), query);
@@ -202,9 +221,23 @@ final class TopicReads implements EngineCalls {
         return names.build();
     }
 
-    /** Checks the right first, so that the error does not reveal whether the topic exists. */
+    private CallerServices asNode() {
+        return context.services().apply(Login.permanent(Caller.node(InetAddress.getLoopbackAddress()), "akkord-sql"));
+    }
+
+    /** Checks the right first, so that the error does not reveal whether the topic exists. The name of a topic for errors has a random part. */
     private CompletionStage<TopicState> describe(String name) {
+        if (errors.applies(name))
+            return describe(name, asNode())
+                    .thenCompose(state -> errors.check(name).thenApply(allowed -> {
+                        opened.add(name);
+                        return state;
+                    }));
         rights.require(Operation.READ, Resource.topic(name));
+        return describe(name, caller);
+    }
+
+    private CompletionStage<TopicState> describe(String name, CallerServices reader) {
         TopicImage topic = context.leaders().topic(name);
         ids.putIfAbsent(name, topic.id());
         String id = topic.id().toString();
@@ -215,7 +248,7 @@ final class TopicReads implements EngineCalls {
         List<TopicPartition> partitions = IntStream.range(0, topic.partitions().size())
                 .mapToObj(number -> new TopicPartition(name, number))
                 .toList();
-        return new TopicCalls(caller).exactBounds(partitions).thenApply(bounds -> {
+        return new TopicCalls(reader).exactBounds(partitions).thenApply(bounds -> {
             TopicState.Builder state = TopicState.newBuilder().setName(name).setColumns(known);
             TopicSettings settings = context.configs().of(topic);
             if (settings.cleanupPolicy().compacts())

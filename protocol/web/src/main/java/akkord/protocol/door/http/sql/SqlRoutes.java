@@ -35,7 +35,10 @@ public final class SqlRoutes {
             .with("statement", Schema.TEXT)
             .optional("parameters", Schema.arrayOf(Schema.ANY).meaning("The values of $1, $2 and so on"))
             .optional("time_zone", Schema.TEXT.meaning("Such as Europe/Berlin; by default UTC"))
-            .optional("timeout_ms", Schema.INTEGER);
+            .optional("timeout_ms", Schema.INTEGER)
+            .optional(
+                    "lenient",
+                    Schema.BOOLEAN.meaning("Read a value that does not fit its column as NULL, instead of failing"));
 
     private static final Schema RESULT = Schema.OBJECT
             .with(
@@ -101,6 +104,9 @@ public final class SqlRoutes {
         if (body.has("parameters"))
             Json.list(body, "parameters").forEach(value -> request.addParameters(parameter(value)));
         if (body.has("time_zone")) request.setTimeZone(Json.text(body, "time_zone"));
+        if (body.has("lenient") && !body.path("lenient").isBoolean())
+            throw new HttpError(422, "lenient must be true or false");
+        request.setLenient(body.path("lenient").booleanValue());
         if (body.has("timeout_ms"))
             request.setTimeoutMs(
                     (int) HttpCall.number("timeout_ms", body.path("timeout_ms").asText(), Integer.MAX_VALUE));

@@ -247,6 +247,7 @@ final class Executions {
                 .setStatement(query.text())
                 .addAllParameters(parameters)
                 .setPostgresTypes(true)
+                .setLenient(settings.isLenient())
                 .setTimeZone(settings.timeZone())
                 .setTimeoutMs(settings.timeoutMillis());
     }

@@ -18,6 +18,7 @@ public final class SessionSettings {
 
     private static final String TIME_ZONE = "TimeZone";
     private static final String TIMEOUT = "statement_timeout";
+    private static final String LENIENT = "lenient";
     private static final int VALUE_CHARS_MAX = 200;
 
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9}) *(ms|s|min|h|)");
@@ -49,6 +50,7 @@ public final class SessionSettings {
             new Parameter("client_min_messages", "notice", "debug\\d?|log|notice|warning", false, false),
             new Parameter("default_transaction_isolation", "read committed", "read (un)?committed", true, false),
             new Parameter("extra_float_digits", "1", "[123]", false, false),
+            new Parameter(LENIENT, "off", "on|off|true|false", false, false),
             new Parameter("lock_timeout", "0", DURATION.pattern(), false, false),
             new Parameter("max_identifier_length", "255", "255", true, false),
             new Parameter(
@@ -144,6 +146,10 @@ public final class SessionSettings {
 
     String timeZone() {
         return get(TIME_ZONE);
+    }
+
+    boolean isLenient() {
+        return get(LENIENT).matches("(?i)on|true");
     }
 
     int timeoutMillis() {

@@ -4,6 +4,7 @@ import static akkord.protocol.services.sql.live.LiveStore.await;
 
 import akka.stream.javadsl.Sink;
 import akkord.protocol.config.SqlTableSettings;
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveDefinition;
@@ -14,7 +15,9 @@ import akkord.protocol.grpc.engine.TargetTopic;
 import akkord.protocol.grpc.v1.SqlColumn;
 import akkord.protocol.grpc.v1.SqlNotice;
 import akkord.protocol.grpc.v1.SqlRequest;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.InternalTopics;
+import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Resource;
@@ -22,39 +25,34 @@ import akkord.protocol.security.Rights;
 import akkord.protocol.security.UserGroups;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.StoredGroups;
-import akkord.protocol.services.client.CallFailure;
+import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.sql.process.SqlErrors;
 import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.NearestName;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, pauses, resumes and drops named live queries for one caller. Its methods block. */
+/** Creates, alters, pauses, resumes, retries and drops named live queries for one caller. Its methods block. */
 record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, Consumer<SqlNotice> notices) {
-
-    /** A change fails if another node changes a definition at the same time. */
-    private static final int ATTEMPTS = 5;
 
     @FunctionalInterface
     private interface Change {
         /** Returns the new definition, or null to have none. */
         @Nullable
         LiveDefinition apply(Map<String, LiveDefinition> all) throws InterruptedException;
-    }
-
-    @FunctionalInterface
-    private interface Transaction {
-        void run() throws InterruptedException;
     }
 
     void create(LiveStatement.Create statement, SqlRequest request) throws InterruptedException {
@@ -71,7 +69,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
         LiveCheckpoint start = check(statement.name(), definition, statement.options(), statement.select());
         LiveDefinition created = beginning(statement.name(), definition, start);
         store.create();
-        change(statement.name(), all -> {
+        Change adding = all -> {
             LiveDefinition existing = all.get(statement.name());
             if (existing != null && (statement.mayExist() || existing.equals(created))) return existing;
             if (existing != null)
@@ -81,9 +79,26 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                 throw new SqlFailure(
                         SqlState.PROGRAM_LIMIT_EXCEEDED,
                         "the cluster already has " + all.size() + " live queries (akkord.sql.live.named-max)");
-            new LiveTopics(context).create(caller, created);
             return created;
-        });
+        };
+        if (created.equals(adding.apply(store.definitions()))) changeWithTopics(statement.name(), created, adding);
+    }
+
+    /**
+     * Creates the definition's missing topics, and then makes the change. The topics come first, so that the transaction is short. Those that no
+     * query uses afterwards are deleted again.
+     */
+    private void changeWithTopics(String name, LiveDefinition definition, Change change) throws InterruptedException {
+        LiveTopics topics = new LiveTopics(context);
+        List<String> created = new ArrayList<>();
+        try {
+            topics.create(caller, definition, created::add);
+            change(name, change);
+        } finally {
+            if (!created.isEmpty())
+                store.definitions().values().stream().flatMap(LiveTopics::named).forEach(created::remove);
+            for (String unused : created) topics.delete(unused);
+        }
     }
 
     /** Without the option {@code start} the query goes on where it is. When this has returned, the old text writes nothing more. */
@@ -133,15 +148,14 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                             .addAllColumns(start.getColumnsList()));
         }
         LiveDefinition after = goesOn ? definition.build() : beginning(name, definition, start);
-        change(name, all -> {
+        changeWithTopics(name, after, all -> {
             if (!find(name, all).equals(before) && !find(name, all).equals(after))
                 throw new SqlFailure(
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the live query was changed meanwhile: try again");
-            new LiveTopics(context).create(caller, after);
             return after;
         });
-        store.writerOf(name);
-        if (!goesOn) new LiveTopics(context).deleteTotals(before);
+        store.fence(name, writer -> {});
+        if (!goesOn) new LiveTopics(context).deleteOwn(name, before);
     }
 
     private LiveCheckpoint checkpoint(String name, LiveDefinition definition) throws InterruptedException {
@@ -156,6 +170,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
         String id = UUID.randomUUID().toString();
         definition
                 .setId(id)
+                .clearRetry()
                 .setStart(start)
                 .setStateTopic(start.getHasTotals() ? name + "-totals-" + id.substring(0, id.indexOf('-')) : "");
         Rights rights = context.rights().apply(caller.caller());
@@ -181,7 +196,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                 changed.setOwnerGroups(StoredGroups.of(by.groups())).setOwnerGroupsMs(System.currentTimeMillis());
             return changed.build();
         });
-        if (isPaused) store.writerOf(name);
+        if (isPaused) store.fence(name, writer -> {});
     }
 
     /** Fails unless the query's text is valid in today's dialect, and its stored totals keep their meaning. */
@@ -201,6 +216,52 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                             + " WITH (start = 'earliest'), then resume it.");
     }
 
+    /** Has the query read the records again that are now in its topic for errors. Those that it still cannot use go to that topic's end. */
+    void retry(String name) throws InterruptedException {
+        requireErrorsLevel();
+        LiveDefinition before = find(name, store.definitions());
+        LiveCheckpoint at = checkpoint(name, before);
+        Optional<TopicImage> topic =
+                context.metadata().image().topic(new LiveTopics(context).errorsTopic(name, before));
+        long records = LiveListing.retriable(at);
+        if (topic.isEmpty() || records == 0) {
+            notice("the live query has no records to retry");
+            return;
+        }
+        List<TopicPartition> partitions = IntStream.range(
+                        0, topic.get().partitions().size())
+                .mapToObj(number -> new TopicPartition(topic.get().name(), number))
+                .toList();
+        Map<TopicPartition, TopicCalls.Bounds> bounds = await(new TopicCalls(context.own()).exactBounds(partitions));
+        LiveCheckpoint.Builder ends =
+                LiveCheckpoint.newBuilder().setTopicId(topic.get().id().toString());
+        partitions.forEach(partition ->
+                ends.addReadBelow(Objects.requireNonNull(bounds.get(partition)).highWatermark()));
+        change(name, all -> {
+            if (!find(name, all).getId().equals(before.getId()))
+                throw new SqlFailure(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "the live query was changed meanwhile: try again");
+            return find(name, all).toBuilder().setRetry(ends).build();
+        });
+        notice("the live query will read " + records + (records == 1 ? " record" : " records") + " again"
+                + (before.getPaused() ? " when it is resumed" : "")
+                + (at.getHasWindows()
+                        ? "; each window gets a further row for them, with the header akkord-retried"
+                        : ""));
+    }
+
+    private void notice(String message) {
+        notices.accept(SqlNotice.newBuilder().setMessage(message).build());
+    }
+
+    private void requireErrorsLevel() {
+        Feature.LIVE_QUERY_ERRORS
+                .refusalAt(context.metadata().image().featureLevel())
+                .ifPresent(refusal -> {
+                    throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, refusal.message());
+                });
+    }
+
     void drop(LiveStatement.Drop statement) throws InterruptedException {
         String name = statement.name();
         Map<String, LiveDefinition> before = store.definitions();
@@ -208,15 +269,11 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
         LiveDefinition dropped = find(name, before);
         String id = dropped.getId();
         change(name, all -> all.containsKey(name) && !all.get(name).getId().equals(id) ? all.get(name) : null);
-        // The fenced runner fences this writer in turn, before it sees that its query is gone.
-        retryIfFenced(() -> {
-            LiveStore.Writer fence = store.writerOf(name);
+        store.fence(name, writer -> {
             // A query that was created under the name meanwhile keeps its status.
-            if (store.definitions().containsKey(name)) return;
-            fence.put(LiveStore.STATUSES, name, null);
-            fence.commit();
+            if (!store.definitions().containsKey(name)) writer.put(LiveStore.STATUSES, name, null);
         });
-        new LiveTopics(context).deleteTotals(dropped);
+        new LiveTopics(context).deleteOwn(name, dropped);
     }
 
     /** Allowed to its owner, and to users that may alter the cluster. */
@@ -251,6 +308,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                 .setOptions(LiveStatement.with(options, definition.getOptions()))
                 .setKeyColumn(options.getOrDefault("key", definition.getKeyColumn()))
                 .setErrorsTopic(options.getOrDefault("errors", definition.getErrorsTopic()));
+        if (options.containsKey("lenient")) requireErrorsLevel();
         if (options.containsKey("format")) definition.setUsesSchema("schema".equals(options.get("format")));
         List<String> written = Stream.of(definition.getOutputTopic(), definition.getErrorsTopic())
                 .filter(topic -> !topic.isEmpty())
@@ -268,9 +326,10 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
         }
         LiveTarget target = new LiveTopics(context).target(name, definition.build());
         TargetTopic errors = target.getErrors();
-        if (errors.getNeedsKeys()
-                || errors.getKeysValue() + errors.getValuesValue() > 0
-                || errors.getName().equals(definition.getOutputTopic()))
+        if (!definition.getErrorsTopic().isEmpty()
+                && (errors.getNeedsKeys()
+                        || errors.getKeysValue() + errors.getValuesValue() > 0
+                        || errors.getName().equals(definition.getOutputTopic())))
             throw new SqlFailure(
                     SqlState.INVALID_PARAMETER_VALUE,
                     "the topic for errors must be a topic of its own, without compaction or a required schema");
@@ -292,7 +351,7 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
                         .setStatement(select)
                         .setTimeZone(definition.getTimeZone())
                         .setDescribeOnly(true))
-                .setLive(definition.getOptions());
+                .setLive(context.options(definition));
         LiveCheckpoint start = LiveCheckpoint.getDefaultInstance();
         for (FromEngine output : await(context.checking()
                 .apply(caller, run)
@@ -319,22 +378,6 @@ record LiveChanges(LiveContext context, LiveStore store, CallerServices caller, 
     }
 
     private void change(String name, Change change) throws InterruptedException {
-        retryIfFenced(() -> {
-            LiveStore.Writer writer = store.writerOfDefinitions();
-            writer.put(LiveStore.DEFINITIONS, name, change.apply(store.definitions()));
-            writer.commit();
-        });
-    }
-
-    private static void retryIfFenced(Transaction transaction) throws InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                transaction.run();
-                return;
-            } catch (CallFailure failure) {
-                if (attempt == ATTEMPTS
-                        || !(failure.isRetriable() || failure.code() == Status.Code.FAILED_PRECONDITION)) throw failure;
-            }
-        }
+        store.changeDefinitions(writer -> writer.put(LiveStore.DEFINITIONS, name, change.apply(store.definitions())));
     }
 }

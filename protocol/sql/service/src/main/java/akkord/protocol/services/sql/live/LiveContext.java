@@ -3,7 +3,10 @@ package akkord.protocol.services.sql.live;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.engine.FromEngine;
+import akkord.protocol.grpc.engine.LiveDefinition;
+import akkord.protocol.grpc.engine.LiveOptions;
 import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Rights;
@@ -49,6 +52,18 @@ public record LiveContext(
     /** With the node's own rights. */
     CallerServices own() {
         return services.apply(Caller.node(InetAddress.getLoopbackAddress()), () -> true);
+    }
+
+    /** Below this feature level some nodes would not protect a query's own topic for errors, so queries have none, and are lenient. */
+    boolean keepsErrors() {
+        return metadata.image().allows(Feature.LIVE_QUERY_ERRORS);
+    }
+
+    /** Returns the options with which the engine runs the query. */
+    LiveOptions options(LiveDefinition definition) {
+        return keepsErrors()
+                ? definition.getOptions()
+                : definition.getOptions().toBuilder().setLenient(true).build();
     }
 
     /** Whether the caller is one of the users that the cluster stores, as opposed to one with a token or a certificate. */

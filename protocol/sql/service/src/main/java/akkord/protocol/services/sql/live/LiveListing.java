@@ -37,8 +37,14 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
             "late int8",
             "unreadable int8",
             "error text");
-    private static final List<String> DETAILS =
-            List.of("closed_until timestamptz", "lateness_ms int8", "idle_ms int8", "owner text", "query text");
+    private static final List<String> DETAILS = List.of(
+            "closed_until timestamptz",
+            "lateness_ms int8",
+            "idle_ms int8",
+            "owner text",
+            "query text",
+            "errors_topic text",
+            "retriable int8");
 
     static SqlColumns columns(LiveStatement.Show show) {
         List<String> all = new ArrayList<>(BRIEF);
@@ -63,7 +69,7 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
                     || !show.name().orElse(query.getKey()).equals(query.getKey())) continue;
             Optional<LiveStatus> status = Optional.ofNullable(statuses.get(query.getKey()))
                     .filter(own -> own.getId().equals(query.getValue().getId()));
-            status.ifPresent(own -> warn(query.getKey(), own.getCheckpoint(), notices));
+            status.ifPresent(own -> warn(query.getKey(), query.getValue(), own.getCheckpoint(), notices));
             SqlRow.Builder row = SqlRow.newBuilder();
             for (Object value : values(query.getKey(), query.getValue(), status)
                     .subList(0, columns(show).getColumnsCount()))
@@ -76,8 +82,30 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
         return rows.build();
     }
 
-    private static void warn(String name, LiveCheckpoint at, Consumer<SqlNotice> notices) {
+    private Optional<String> existingErrorsTopic(String name, LiveDefinition definition) {
+        return context.metadata()
+                .image()
+                .topic(new LiveTopics(context).errorsTopic(name, definition))
+                .map(TopicImage::name);
+    }
+
+    /** Returns how many records of the topic for errors wait for RETRY. */
+    static long retriable(LiveCheckpoint at) {
+        return Math.max(0, at.getKeptRecords() - at.getRetriedRecords());
+    }
+
+    private void warn(String name, LiveDefinition definition, LiveCheckpoint at, Consumer<SqlNotice> notices) {
         String query = "the live query \"" + name + "\"";
+        if (retriable(at) > 0)
+            existingErrorsTopic(name, definition)
+                    .ifPresent(topic -> notices.accept(SqlNotice.newBuilder()
+                            .setRecords(retriable(at))
+                            .setMessage(
+                                    query + " keeps " + retriable(at) + (retriable(at) == 1 ? " record" : " records")
+                                            + " that it could not use; to see them: SELECT _headers->>'akkord-error', _value FROM "
+                                            + Lexer.quoteName(topic) + "; to feed them in again: RETRY LIVE QUERY "
+                                            + Lexer.quoteName(name))
+                            .build()));
         if (late(at) > 0)
             notices.accept(SqlNotice.newBuilder()
                     .setRecords(late(at))
@@ -123,7 +151,9 @@ record LiveListing(LiveContext context, LiveStore store, LiveChanges rights) {
                 definition.getOptions().getLatenessMs(),
                 definition.getOptions().getIdleMs(),
                 definition.getOwner(),
-                definition.getSelect());
+                definition.getSelect(),
+                existingErrorsTopic(name, definition).orElse(null),
+                retriable(at));
     }
 
     /** In offsets. Null if the topic is gone or a partition has no leader. */

@@ -75,10 +75,14 @@ final class LiveRunner {
 
     private volatile @Nullable Attempt running;
 
-    private record Attempt(LiveDefinition definition, CompletableFuture<Optional<FromEngine>> pull) {}
+    private record Attempt(
+            LiveDefinition definition, boolean keepsErrors, CompletableFuture<Optional<FromEngine>> pull) {}
 
     /** For definitions of 0.3.0, which do not record it. */
     private boolean hasSeenOwner;
+
+    /** As of the start of the present attempt. */
+    private boolean keepsErrors;
 
     LiveRunner(LiveContext context, LiveStore store, String name) {
         this.context = context;
@@ -87,10 +91,12 @@ final class LiveRunner {
         metrics = new LiveMetrics(name);
     }
 
-    /** Ends the present attempt if the query was paused, dropped or altered. A query without input would not notice that. Any thread. */
+    /** Ends the present attempt if the query was paused, dropped or altered, or the feature level raised. A query without input would not notice that. Any thread. */
     void check(Map<String, LiveDefinition> definitions) {
         Attempt attempt = running;
-        if (attempt != null && !attempt.definition().equals(definitions.get(name)))
+        if (attempt != null
+                && (!attempt.definition().equals(definitions.get(name))
+                        || attempt.keepsErrors() != context.keepsErrors()))
             attempt.pull().complete(Optional.of(DONE));
     }
 
@@ -100,8 +106,8 @@ final class LiveRunner {
                 if (!attempt()) return;
                 continue;
             } catch (RuntimeException failure) {
-                String message = failure instanceof SqlFailure
-                        ? failure.getMessage()
+                String message = failure instanceof SqlFailure known
+                        ? known.getMessage() + (known.hint().isEmpty() ? "" : ". " + known.hint())
                         : CallFailure.of(failure).getMessage();
                 if (!String.valueOf(message).equals(error))
                     LOG.info("the live query {} was interrupted: {}", name, message);
@@ -147,11 +153,12 @@ final class LiveRunner {
         requireOwner(definition);
         CallerServices asOwner = logIn(definition);
         awaitQuota(writer, definition, status);
+        keepsErrors = context.keepsErrors();
         RunStatement.Builder statement = RunStatement.newBuilder()
                 .setRequest(SqlRequest.newBuilder()
                         .setStatement(definition.getSelect())
                         .setTimeZone(definition.getTimeZone()))
-                .setLive(definition.getOptions())
+                .setLive(context.options(definition))
                 .setHasExceededMemory(isIsolated)
                 .addAllFatalWork(fatalWork)
                 .setTarget(new LiveTopics(context).target(name, definition))
@@ -177,7 +184,7 @@ final class LiveRunner {
         while (true) {
             CompletableFuture<Optional<FromEngine>> pull =
                     outputs.next().thenApply(next -> next).toCompletableFuture();
-            running = new Attempt(definition, pull);
+            running = new Attempt(definition, keepsErrors, pull);
             FromEngine output =
                     await(pull).orElseThrow(() -> new SqlFailure(SqlState.ADMIN_SHUTDOWN, "the node is stopping"));
             requireOwner(definition);
@@ -271,10 +278,11 @@ final class LiveRunner {
 
     private void write(LiveStore.Writer writer, Caller owner, LiveDefinition definition, ProduceRequest request)
             throws InterruptedException {
-        if (!List.of(definition.getOutputTopic(), definition.getErrorsTopic(), definition.getStateTopic())
-                .contains(request.getTopic()))
+        if (request.getTopic().equals(LiveTopics.ownErrorsTopic(name, definition)))
+            new LiveTopics(context).createOwnErrorsTopic(request.getTopic());
+        else if (LiveTopics.named(definition).noneMatch(request.getTopic()::equals))
             throw new SqlFailure(SqlState.INTERNAL_ERROR, "the engine has sent records for another topic");
-        context.rights().apply(owner).require(Operation.WRITE, Resource.topic(request.getTopic()));
+        else context.rights().apply(owner).require(Operation.WRITE, Resource.topic(request.getTopic()));
         writer.write(request.toBuilder());
         context.quota()
                 .use(

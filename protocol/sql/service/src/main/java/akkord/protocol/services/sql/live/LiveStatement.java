@@ -36,6 +36,8 @@ public sealed interface LiveStatement {
 
     record Resume(String name) implements LiveStatement {}
 
+    record Retry(String name) implements LiveStatement {}
+
     record Drop(String name, boolean mayBeMissing) implements LiveStatement {}
 
     /** @param name empty for all */
@@ -46,12 +48,13 @@ public sealed interface LiveStatement {
         Tokens in = new Tokens(statement);
         LiveStatement parsed;
         if (in.accept("subscribe")) {
-            LiveOptions options = with(options(in, "lateness", "idle", "start"), usual(lateness, false));
+            LiveOptions options = with(options(in, "lateness", "idle", "start", "lenient"), usual(lateness, false));
             parsed = new Subscribe(select(in), options);
         } else if (in.accept("alter", "live", "query")) parsed = alter(in);
         else if (in.accept("create", "live", "query")) parsed = create(in);
         else if (in.accept("pause", "live", "query")) parsed = new Pause(in.name());
         else if (in.accept("resume", "live", "query")) parsed = new Resume(in.name());
+        else if (in.accept("retry", "live", "query")) parsed = new Retry(in.name());
         else if (in.accept("drop", "live", "query", "if", "exists")) parsed = new Drop(in.name(), true);
         else if (in.accept("drop", "live", "query")) parsed = new Drop(in.name(), false);
         else if (in.accept("show", "live", "queries")) parsed = new Show(Optional.empty());
@@ -78,13 +81,15 @@ public sealed interface LiveStatement {
     private static Alter alter(Tokens in) {
         String name = in.name();
         Map<String, String> options = namedOptions(in);
-        if (options.isEmpty() || !in.atEnd()) in.expect("as");
-        if (options.isEmpty() && in.atEnd()) throw in.syntaxError(in.peek(0));
+        if (!in.atEnd()) {
+            in.expect("as");
+            if (in.atEnd()) throw in.syntaxError(in.peek(0));
+        }
         return new Alter(name, options, select(in));
     }
 
     private static Map<String, String> namedOptions(Tokens in) {
-        Map<String, String> options = options(in, "lateness", "idle", "start", "key", "errors", "format");
+        Map<String, String> options = options(in, "lateness", "idle", "start", "key", "errors", "format", "lenient");
         if (!List.of("json", "schema").contains(options.getOrDefault("format", "json")))
             throw new SqlFailure(SqlState.INVALID_PARAMETER_VALUE, "the option format is 'json' or 'schema'");
         return options;
@@ -120,7 +125,7 @@ public sealed interface LiveStatement {
                 .build();
     }
 
-    /** The options about time, changed as a statement says. */
+    /** The options that the engine applies, changed as a statement says. */
     static LiveOptions with(Map<String, String> options, LiveOptions before) {
         long lateness = millis(options, "lateness", before.getLatenessMs());
         LiveOptions.Builder after = before.toBuilder()
@@ -131,6 +136,10 @@ public sealed interface LiveStatement {
                         options.containsKey("lateness")
                                 ? Math.max(lateness, IDLE_MIN.toMillis())
                                 : before.getIdleMs()));
+        String lenient = options.getOrDefault("lenient", before.getLenient() ? "on" : "off");
+        if (!lenient.matches("on|off|true|false"))
+            throw new SqlFailure(SqlState.INVALID_PARAMETER_VALUE, "the option lenient is 'on' or 'off'");
+        after.setLenient(lenient.matches("on|true"));
         String start = options.get("start");
         if (start == null) return after.build();
         try {

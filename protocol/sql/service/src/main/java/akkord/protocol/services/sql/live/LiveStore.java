@@ -26,10 +26,12 @@ import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
+import akkord.protocol.time.Backoff;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,10 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +72,14 @@ final class LiveStore {
 
     private static final int LEADER_ATTEMPTS = 150;
     private static final int POLL_MILLIS = 200;
+
+    /** How long a change of definitions is repeated while those of other nodes fence it. */
+    private static final Duration CHANGE_WITHIN = Duration.ofSeconds(60);
+
+    private static final int CHANGE_PAUSE_MILLIS_MAX = 1000;
+
+    /** Keeps this node's changes of definitions from fencing each other. */
+    private final Lock changing = new ReentrantLock(true);
 
     private final LiveContext context;
 
@@ -121,9 +135,46 @@ final class LiveStore {
         return new Writer(TopicName.LIVE_QUERIES + "/" + query);
     }
 
-    /** Fences any other change of definitions that is in progress, so that changes happen one after the other. */
-    Writer writerOfDefinitions() throws InterruptedException {
-        return new Writer(TopicName.LIVE_QUERIES);
+    @FunctionalInterface
+    interface Change {
+        void write(Writer writer) throws InterruptedException;
+    }
+
+    /** Writes and commits a change of definitions. It fences any that another node has in progress, so changes happen one after the other. */
+    void changeDefinitions(Change change) throws InterruptedException {
+        changing.lockInterruptibly();
+        try {
+            commitAs(TopicName.LIVE_QUERIES, change);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Fences the query's runner, which fences this writer in turn until it sees that it must stop. Then writes and commits the change. */
+    void fence(String query, Change change) throws InterruptedException {
+        commitAs(TopicName.LIVE_QUERIES + "/" + query, change);
+    }
+
+    /** Repeats a transaction that was fenced. The pauses are random and grow, so that two nodes do not fence each other for ever. */
+    private void commitAs(String transactionalId, Change change) throws InterruptedException {
+        long deadline = System.nanoTime() + CHANGE_WITHIN.toNanos();
+        Backoff backoff = new Backoff(1, CHANGE_PAUSE_MILLIS_MAX);
+        for (long pauseMillis = POLL_MILLIS / 2; ; pauseMillis = backoff.after(pauseMillis)) {
+            try {
+                Writer writer = new Writer(transactionalId);
+                change.write(writer);
+                if (writer.hasWritten) writer.commit();
+                return;
+            } catch (CallFailure failure) {
+                if (!failure.isRetriable() && failure.code() != Status.Code.FAILED_PRECONDITION) throw failure;
+                if (System.nanoTime() - deadline > 0)
+                    throw new SqlFailure(
+                            SqlState.SYSTEM_ERROR,
+                            "the change of the live query could not be confirmed; see SHOW LIVE QUERIES, and try again: "
+                                    + failure.getMessage());
+            }
+            TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextLong(pauseMillis + 1));
+        }
     }
 
     private <V> Map<String, V> read(TopicPartition partition, Parser<V> parser, boolean isExact)
@@ -197,6 +248,7 @@ final class LiveStore {
         private final Transactions transactions = context.own().service(Transactions.class);
         private final Producer producer = context.own().service(Producer.class);
         private Transaction transaction;
+        private boolean hasWritten;
 
         private Writer(String transactionalId) throws InterruptedException {
             transaction = await(transactions.begin(BeginTransactionRequest.newBuilder()
@@ -221,6 +273,7 @@ final class LiveStore {
                     request.setExistingTopic(true).setTransaction(transaction).build()));
             if (response.hasError()) throw CallFailure.of(response.getError());
             transaction = response.getTransaction();
+            hasWritten = true;
         }
 
         void commit() throws InterruptedException {

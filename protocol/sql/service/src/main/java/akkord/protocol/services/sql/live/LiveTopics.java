@@ -2,6 +2,7 @@ package akkord.protocol.services.sql.live;
 
 import akkord.protocol.config.SchemaValidation;
 import akkord.protocol.config.SqlTableSettings;
+import akkord.protocol.config.TopicName;
 import akkord.protocol.config.TopicSettings;
 import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveDefinition;
@@ -17,8 +18,12 @@ import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
+import com.google.common.base.Ascii;
 import io.grpc.Status;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The topics that a named live query writes: its results, its skipped records and its totals. Its methods block. */
 record LiveTopics(LiveContext context) {
@@ -26,18 +31,54 @@ record LiveTopics(LiveContext context) {
     private static final int GROWTH = 4;
 
     private static final int BATCH_BYTES_MAX = 16 << 20;
+    /** Above the largest record that a query reads with the default settings. */
+    private static final int ERRORS_BATCH_BYTES_MAX = 32 << 20;
+
+    private static final int ID_CHARS = 8;
+
     /** Small segments are compacted soon, and each start of a table reads its topics. */
     private static final String SEGMENT_BYTES = "16777216";
 
     LiveTarget target(String name, LiveDefinition definition) {
         LiveTarget.Builder target = LiveTarget.newBuilder()
                 .setName(name)
+                .setId(definition.getId())
+                .setRetry(definition.getRetry())
                 .setKeyColumn(definition.getKeyColumn())
                 .setStateTopic(definition.getStateTopic());
         TargetTopic.Builder results = describe(definition.getOutputTopic());
         if (definition.getUsesSchema() && results.getValues() == Encoding.PLAIN) results.setValues(Encoding.SCHEMA);
-        if (!definition.getErrorsTopic().isEmpty()) target.setErrors(describe(definition.getErrorsTopic()));
+        String errors = errorsTopic(name, definition);
+        if (!errors.isEmpty()) target.setErrors(describe(errors));
+        if (target.getErrors().getBatchBytesMax() == Integer.MAX_VALUE)
+            target.getErrorsBuilder().setBatchBytesMax(ERRORS_BATCH_BYTES_MAX);
         return target.setResults(results).build();
+    }
+
+    /** Returns the topic that takes the query's skipped records; empty if there is none. */
+    String errorsTopic(String name, LiveDefinition definition) {
+        return definition.getErrorsTopic().isEmpty() && context.keepsErrors()
+                ? ownErrorsTopic(name, definition)
+                : definition.getErrorsTopic();
+    }
+
+    /** The name has a part of the query's id, so that a later query of that name, perhaps of another user, does not inherit the records. */
+    static String ownErrorsTopic(String name, LiveDefinition definition) {
+        return TopicName.LIVE_ERRORS_PREFIX
+                + (name + "_" + Ascii.truncate(definition.getId(), ID_CHARS, "")).replaceAll("[.-]", "_");
+    }
+
+    /** Creates the query's own topic for errors with the node's rights, since its owner may have none to create topics. Only a user deletes its records. */
+    void createOwnErrorsTopic(String topic) throws InterruptedException {
+        create(
+                context.own(),
+                CreateTopicRequest.newBuilder()
+                        .setName(topic)
+                        .setPartitions(1)
+                        .putConfig("cleanup.policy", "delete")
+                        .putConfig("retention.ms", "-1")
+                        .putConfig("retention.bytes", "-1")
+                        .putConfig("max.message.bytes", Integer.toString(ERRORS_BATCH_BYTES_MAX)));
     }
 
     /** For a missing topic no limits apply, so that a write fails and is repeated. */
@@ -67,8 +108,13 @@ record LiveTopics(LiveContext context) {
         };
     }
 
-    /** Creates those that are missing. Results keep their records' times, so their topic gets the source's retention and partitions. */
-    void create(CallerServices caller, LiveDefinition definition) throws InterruptedException {
+    /**
+     * Creates those that are missing. Results keep their records' times, so their topic gets the source's retention and partitions.
+     *
+     * @param created takes the name of each topic that this call has created
+     */
+    void create(CallerServices caller, LiveDefinition definition, Consumer<String> created)
+            throws InterruptedException {
         LiveCheckpoint start = definition.getStart();
         CreateTopicRequest.Builder results = CreateTopicRequest.newBuilder().setName(definition.getOutputTopic());
         CreateTopicRequest.Builder errors = CreateTopicRequest.newBuilder()
@@ -90,16 +136,14 @@ record LiveTopics(LiveContext context) {
                     .putConfig("cleanup.policy", "compact")
                     .putConfig("segment.bytes", SEGMENT_BYTES)
                     .putConfig(SqlTableSettings.KEY, start.getTableKey());
-        create(caller, results);
-        create(caller, errors);
-        create(
-                caller,
-                CreateTopicRequest.newBuilder()
-                        .setName(definition.getStateTopic())
-                        .setPartitions(1)
-                        .putConfig("cleanup.policy", "compact")
-                        .putConfig("segment.bytes", SEGMENT_BYTES)
-                        .putConfig("max.message.bytes", Integer.toString(BATCH_BYTES_MAX)));
+        CreateTopicRequest.Builder totals = CreateTopicRequest.newBuilder()
+                .setName(definition.getStateTopic())
+                .setPartitions(1)
+                .putConfig("cleanup.policy", "compact")
+                .putConfig("segment.bytes", SEGMENT_BYTES)
+                .putConfig("max.message.bytes", Integer.toString(BATCH_BYTES_MAX));
+        for (CreateTopicRequest.Builder topic : List.of(results, errors, totals))
+            if (create(caller, topic)) created.accept(topic.getName());
         Optional<TopicImage> output = context.metadata().image().topic(definition.getOutputTopic());
         if (start.getTableKey().isEmpty()
                 || output.isEmpty()
@@ -117,24 +161,37 @@ record LiveTopics(LiveContext context) {
                         .build()));
     }
 
-    private void create(CallerServices caller, CreateTopicRequest.Builder topic) throws InterruptedException {
+    /** Returns whether this call has created the topic. */
+    private boolean create(CallerServices caller, CreateTopicRequest.Builder topic) throws InterruptedException {
         if (topic.getName().isEmpty()
-                || context.metadata().image().topic(topic.getName()).isPresent()) return;
+                || context.metadata().image().topic(topic.getName()).isPresent()) return false;
         try {
             LiveStore.await(caller.service(Topics.class)
                     .create(topic.setGrowReplicas(true).build()));
+            return true;
         } catch (CallFailure refused) {
             if (refused.code() != Status.Code.ALREADY_EXISTS) throw refused;
+            return false;
         }
     }
 
-    /** With the node's rights: the topic's name is the query's own. */
-    void deleteTotals(LiveDefinition definition) throws InterruptedException {
-        if (context.metadata().image().topic(definition.getStateTopic()).isPresent())
+    /** Deletes the query's totals and its own topic for errors. */
+    void deleteOwn(String name, LiveDefinition definition) throws InterruptedException {
+        delete(definition.getStateTopic());
+        delete(ownErrorsTopic(name, definition));
+    }
+
+    /** Returns the topics that the definition names for writing. */
+    static Stream<String> named(LiveDefinition definition) {
+        return Stream.of(definition.getOutputTopic(), definition.getErrorsTopic(), definition.getStateTopic())
+                .filter(topic -> !topic.isEmpty());
+    }
+
+    /** With the node's rights, so only for a topic that a query has created for itself. */
+    void delete(String topic) throws InterruptedException {
+        if (context.metadata().image().topic(topic).isPresent())
             LiveStore.await(context.own()
                     .service(Topics.class)
-                    .delete(DeleteTopicRequest.newBuilder()
-                            .setName(definition.getStateTopic())
-                            .build()));
+                    .delete(DeleteTopicRequest.newBuilder().setName(topic).build()));
     }
 }

@@ -22,6 +22,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
@@ -116,16 +117,31 @@ public final class NamedQueries {
             LiveDefinition definition = OldDialect.pause(LiveDefinition.parseFrom(query.getDefinition()));
             LiveStatus status = query.getStatus().isEmpty() ? null : LiveStatus.parseFrom(query.getStatus());
             store.create();
-            LiveStore.Writer writer = store.writerOfDefinitions();
-            LiveDefinition present = store.definitions().get(query.getName());
-            // An interrupted restore has added it, and it may have run since.
-            if (definition.equals(present)) return definition;
-            if (present != null)
-                throw new RefusedException(ErrorCode.TOPIC_ALREADY_EXISTS, "the cluster has a live query of that name");
-            writer.put(LiveStore.STATUSES, query.getName(), status);
-            writer.put(LiveStore.DEFINITIONS, query.getName(), definition);
-            writer.commit();
+            store.changeDefinitions(writer -> {
+                LiveDefinition present = store.definitions().get(query.getName());
+                // An interrupted restore has added it, and it may have run since.
+                if (definition.equals(present)) return;
+                if (present != null)
+                    throw new RefusedException(
+                            ErrorCode.TOPIC_ALREADY_EXISTS, "the cluster has a live query of that name");
+                writer.put(LiveStore.STATUSES, query.getName(), status);
+                writer.put(LiveStore.DEFINITIONS, query.getName(), definition);
+            });
             return definition;
+        });
+    }
+
+    /** Returns the topics whose values a query's own topic for errors may show; empty if no query has that topic. */
+    public CompletionStage<Optional<List<String>>> topicsShownIn(String errorsTopic) {
+        return blocking(() -> {
+            for (Map.Entry<String, LiveDefinition> query : store.definitions().entrySet())
+                if (LiveTopics.ownErrorsTopic(query.getKey(), query.getValue()).equals(errorsTopic))
+                    return Optional.ofNullable(store.statuses(true).get(query.getKey()))
+                            .filter(status ->
+                                    status.getId().equals(query.getValue().getId()))
+                            .<List<String>>map(status -> status.getCheckpoint().getReadTopicsList())
+                            .filter(topics -> !topics.isEmpty());
+            return Optional.empty();
         });
     }
 
@@ -190,6 +206,10 @@ public final class NamedQueries {
         if (statement instanceof LiveStatement.Resume resume) {
             changes.setPaused(resume.name(), false);
             return "RESUME";
+        }
+        if (statement instanceof LiveStatement.Retry retry) {
+            changes.retry(retry.name());
+            return "RETRY";
         }
         changes.drop((LiveStatement.Drop) statement);
         return "DROP";
