@@ -2,6 +2,10 @@ package akkord.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.grpc.v1.MeasureGroupsRequest;
+import akkord.protocol.grpc.v1.MonitorMethods;
+import akkord.sharding.client.AkkordClient;
+import akkord.sharding.client.ServerAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +42,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void aGroupIsListedDescribedWatchedResetAndDeleted() {
+    void aGroupIsListedDescribedWatchedResetAndDeleted() throws InterruptedException {
         assertThat(node.run("group", "list").succeeded().err()).isEqualTo(NOBODY);
         node.run("topic", "create", "orders", "--partitions", "1").succeeded();
         node.run("one\ntwo\nthree\n".getBytes(StandardCharsets.UTF_8), "produce", "orders")
@@ -46,6 +50,19 @@ class GroupCommandsTest {
         try (KafkaConsumer<byte[], byte[]> member = member()) {
             member.subscribe(List.of("orders"));
             RunningCluster.await("three records", () -> reads(member, 3), node);
+            assertThat(node.run("group", "describe", "billing").succeeded().out())
+                    .containsPattern("orders +0 +none +3 +3 +reader-");
+            try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), Duration.ofMinutes(1))) {
+                assertThat(client.call(
+                                        MonitorMethods.MEASURE_GROUPS,
+                                        MeasureGroupsRequest.newBuilder()
+                                                .setGroup("billing")
+                                                .build())
+                                .getGroups(0)
+                                .getTopics(0)
+                                .getLag())
+                        .isEqualTo(3);
+            }
             member.commitSync();
 
             RunningCluster.await(

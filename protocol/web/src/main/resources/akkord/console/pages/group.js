@@ -95,13 +95,13 @@ function Offsets({ members, topics, isHidden }) {
     }
   }
   const largest = most([...rows.values()], (row) => row.lag ?? 0);
-  const unread = ({ topic, partition, offset = 0 }) => `${link('topics', topic, 'messages')}?partition=${partition}&offset=${offset}&order=oldest`;
+  const unread = ({ topic, partition, offset = 0 }) => `${link('topics', topic, 'messages')}?partition=${partition}&offset=${Math.max(0, offset)}&order=oldest`;
   const showLag = (lag, { waiting }) => html`
     ${count(lag)}<${Bar} share=${lag / largest} />${waiting > 0 && html`<small>${count(waiting)} behind a transaction</small>`}`;
   const columns = [
     { title: 'Partition', of: placeOf, show: (place, row) => html`<a class="title" title="What it reads next" href=${unread(row)}>${place}</a>` },
     { title: 'Read by', minor: true, of: (row) => row.readers?.join(', ') ?? '–' },
-    { title: 'Offset', number: true, of: (row) => row.offset, show: count },
+    { title: 'Offset', number: true, of: (row) => row.offset, show: (offset) => (offset < 0 ? 'none' : count(offset)) },
     { title: 'End', number: true, minor: true, of: (row) => row.endOffset, show: count },
     { title: 'Lag', number: true, of: (row) => row.endOffset && row.lag, show: showLag },
     { title: 'Behind by', number: true, of: (row) => row.endOffset && row.lagMs, show: duration },

@@ -1,18 +1,23 @@
 package akkord.protocol.services.monitor;
 
+import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.GroupListing;
 import akkord.protocol.group.GroupPhase;
 import akkord.protocol.group.GroupType;
 import akkord.protocol.grpc.v1.DescribeGroupRequest;
 import akkord.protocol.grpc.v1.DescribeGroupResponse;
 import akkord.protocol.grpc.v1.GroupLag;
+import akkord.protocol.grpc.v1.GroupMember;
+import akkord.protocol.grpc.v1.GroupOffset;
 import akkord.protocol.grpc.v1.GroupSummary;
+import akkord.protocol.grpc.v1.MemberPartition;
 import akkord.protocol.grpc.v1.ReadPosition;
 import akkord.protocol.grpc.v1.TopicLag;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +48,9 @@ final class GroupLags {
 
     /** The totals of a group with more topics are added up under {@link #ALL_TOPICS}. */
     private static final int TOTALS_MAX = 16;
+
+    /** The offset of an assigned partition in which the group has committed nothing. */
+    static final long NO_COMMIT = -1;
 
     private static final String ALL_TOPICS = "(all)";
 
@@ -261,19 +269,37 @@ final class GroupLags {
     }
 
     private Reading reading(DescribeGroupResponse described) {
-        List<ReadPosition> read = described.getOffsetsList().stream()
-                .map(offset -> ReadPosition.newBuilder()
-                        .setTopic(offset.getTopic().intern())
-                        .setPartition(offset.getPartition())
-                        .setOffset(offset.getOffset())
-                        .setDone(offset.getDone())
-                        .build())
-                .toList();
+        List<ReadPosition> read = positions(described);
         Reading before = readings.get(described.getGroup().getName());
         int hash = read.hashCode();
         boolean rests = described.getMembersCount() == 0 && before != null && before.hash() == hash;
         return new Reading(
                 described.getGroup(), described.getMembersCount(), read, hash, nanos.getAsLong(), rests, null);
+    }
+
+    /** Returns the committed offsets, and the assigned partitions without one, in which all records count as unread. */
+    private static List<ReadPosition> positions(DescribeGroupResponse described) {
+        Map<TopicPartition, ReadPosition> positions = new LinkedHashMap<>();
+        for (GroupOffset offset : described.getOffsetsList())
+            positions.put(
+                    new TopicPartition(offset.getTopic(), offset.getPartition()),
+                    position(offset.getTopic(), offset.getPartition(), offset.getOffset())
+                            .setDone(offset.getDone())
+                            .build());
+        for (GroupMember member : described.getMembersList())
+            for (MemberPartition assigned : member.getPartitionsList())
+                positions.computeIfAbsent(
+                        new TopicPartition(assigned.getTopic(), assigned.getPartition()),
+                        added -> position(added.topic(), added.partition(), NO_COMMIT)
+                                .build());
+        return List.copyOf(positions.values());
+    }
+
+    private static ReadPosition.Builder position(String topic, int partition, long offset) {
+        return ReadPosition.newBuilder()
+                .setTopic(topic.intern())
+                .setPartition(partition)
+                .setOffset(offset);
     }
 
     private CompletableFuture<List<GroupLag>> measure(List<Reading> groups) {

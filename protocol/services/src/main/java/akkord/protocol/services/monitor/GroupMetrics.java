@@ -49,7 +49,12 @@ final class GroupMetrics {
                                 labels)
                         .over(measured, Row::labels, row -> row.position().getLagMs() / 1e3),
                 Metric.named(Kind.GAUGE, "kafka_consumergroup_current_offset", "The committed offset.", labels)
-                        .over(rows, Row::labels, row -> row.position().getOffset()));
+                        .over(
+                                rows.stream()
+                                        .filter(row -> row.position().getOffset() != GroupLags.NO_COMMIT)
+                                        .toList(),
+                                Row::labels,
+                                row -> row.position().getOffset()));
     }
 
     /** For a group whose positions were not kept. A sum that is known only in part would look like a recovery. */

@@ -55,23 +55,28 @@ final class GroupDescribeCommand extends ReportCommand {
             DescribeGroupResponse group = client.call(GroupsMethods.DESCRIBE, request);
             PrintWriter out = out();
             if (isJson()) out.println(MessageJson.of(group));
-            else print(group, ends(client, group), out);
+            else print(group, logs(client, group), out);
         }
         return 0;
     }
 
-    /** The end offsets by partition. Partitions whose leader does not report one are missing. */
-    private Map<TopicPartition, Long> ends(AkkordClient client, DescribeGroupResponse group)
+    /** @param start 0 if it was not asked for, because the group has committed in all partitions of the topic */
+    private record Log(long start, long end) {}
+
+    /** Partitions whose leader does not report its log are missing. */
+    private Map<TopicPartition, Log> logs(AkkordClient client, DescribeGroupResponse group)
             throws InterruptedException {
-        Map<TopicPartition, Long> ends = new HashMap<>();
+        Map<TopicPartition, Log> logs = new HashMap<>();
         Set<String> elsewhere = new TreeSet<>();
         for (GroupOffset offset : group.getOffsetsList()) {
             if (offset.hasEndOffset())
-                ends.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getEndOffset());
+                logs.put(
+                        new TopicPartition(offset.getTopic(), offset.getPartition()),
+                        new Log(0, offset.getEndOffset()));
             else elsewhere.add(offset.getTopic());
         }
         for (TopicPartition partition : readers(group).keySet())
-            if (!ends.containsKey(partition)) elsewhere.add(partition.topic());
+            if (!logs.containsKey(partition)) elsewhere.add(partition.topic());
         for (String topic : elsewhere) {
             try {
                 DescribeTopicRequest request =
@@ -79,15 +84,17 @@ final class GroupDescribeCommand extends ReportCommand {
                 List<PartitionDescription> known =
                         client.call(TopicsMethods.DESCRIBE, request).getTopic().getPartitionsList();
                 for (PartitionDescription partition : new PartitionEnds(topic, client::at).of(client, known))
-                    ends.put(new TopicPartition(topic, partition.getPartition()), partition.getHighWatermark());
+                    logs.put(
+                            new TopicPartition(topic, partition.getPartition()),
+                            new Log(partition.getLogStartOffset(), partition.getHighWatermark()));
             } catch (ServerRefusedException | CommandFailedException unknown) {
                 err().println("The end of topic " + topic + " is not known: " + unknown.getMessage());
             }
         }
-        return ends;
+        return logs;
     }
 
-    private static void print(DescribeGroupResponse group, Map<TopicPartition, Long> ends, PrintWriter out) {
+    private static void print(DescribeGroupResponse group, Map<TopicPartition, Log> logs, PrintWriter out) {
         String counted = EPOCHS.contains(group.getGroup().getType()) ? ", epoch " : ", generation ";
         out.println(
                 "group " + group.getGroup().getName() + ", " + group.getGroup().getState() + counted
@@ -107,14 +114,17 @@ final class GroupDescribeCommand extends ReportCommand {
         out.println();
         Table table = new Table("TOPIC", "PARTITION", "OFFSET", "END", "LAG", "READ BY");
         offsets.forEach((partition, offset) -> {
-            Long end = ends.get(partition);
+            Log log = logs.get(partition);
             boolean isCommitted = !offset.getTopic().isEmpty();
             table.row(
                     partition.topic(),
                     partition.partition(),
                     isCommitted ? offset.getOffset() : "none",
-                    end == null ? "?" : end,
-                    end == null || !isCommitted ? "?" : Math.max(0, end - offset.getOffset() - offset.getDone()),
+                    log == null ? "?" : log.end(),
+                    log == null
+                            ? "?"
+                            : Math.max(
+                                    0, log.end() - (isCommitted ? offset.getOffset() + offset.getDone() : log.start())),
                     readers.getOrDefault(partition, "nobody"));
         });
         table.print(out);
