@@ -318,21 +318,21 @@ class LiveQueriesTest {
     @Test
     void aRestoredQueryInTheOldDialectIsPausedUntilItIsResumedInTodays() throws Exception {
         node.topic("crates", "{'n':1,'s':'a'}", "{'n':5,'s':'a'}");
-        node.create("halves", 1);
-        restoreInOldDialect("halves", "SELECT n / 2 AS half FROM crates");
+        node.create("half_crates", 1);
+        restoreInOldDialect("half_crates", "SELECT n / 2 AS half FROM crates");
         restoreInOldDialect("words", "SELECT s ~ 'a\\b' AS found FROM crates");
 
-        assertThat(Rows.of(sql, "DESCRIBE LIVE QUERY halves").get(0))
-                .startsWith("halves|paused|null|crates|halves|1|0|")
+        assertThat(Rows.of(sql, "DESCRIBE LIVE QUERY half_crates").get(0))
+                .startsWith("half_crates|paused|null|crates|half_crates|1|0|")
                 .contains("dialect of Akkord 0.3.0", "RESUME LIVE QUERY");
         assertThat(Rows.error(sql, "RESUME LIVE QUERY words").getMessage()).contains("write \\y");
         Rows.run(sql, "ALTER LIVE QUERY words AS SELECT s ~ 'a\\y' AS found FROM crates");
-        for (String name : List.of("halves", "words")) Rows.run(sql, "RESUME LIVE QUERY " + name);
+        for (String name : List.of("half_crates", "words")) Rows.run(sql, "RESUME LIVE QUERY " + name);
 
-        awaitRows("SELECT _value FROM halves", "{\"half\":2.5}");
+        awaitRows("SELECT _value FROM half_crates", "{\"half\":2.5}");
         awaitRows("SELECT _value FROM words", "{\"found\":true}");
-        awaitStatus("halves", "|running|1|crates|halves|0|1|0|0|null");
-        for (String name : List.of("halves", "words")) Rows.run(sql, "DROP LIVE QUERY " + name);
+        awaitStatus("half_crates", "|running|1|crates|half_crates|0|1|0|0|null");
+        for (String name : List.of("half_crates", "words")) Rows.run(sql, "DROP LIVE QUERY " + name);
     }
 
     /** Stores a query as 0.3.0 did, which has read the first record of {@code crates}. */

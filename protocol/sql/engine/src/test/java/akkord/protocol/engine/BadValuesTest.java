@@ -147,6 +147,11 @@ class BadValuesTest {
     }
 
     @Test
+    void aSumOfAnUnknownColumnNamesIt() {
+        assertThatThrownBy(() -> node.rows("SELECT sum(amont) FROM t")).hasMessage("column \"amont\" does not exist");
+    }
+
+    @Test
     void aQuotientMayBeCastToNumeric() {
         assertThat(node.rows("SELECT (amount / 3)::numeric FROM t LIMIT 1")).containsExactly("3.333333333333");
     }

@@ -253,7 +253,7 @@ public final class Planner {
 
     /** Returns the columns of the query that was last resolved, and checks its casts for {@link #notices}. */
     public List<DuckSession.Column> describe(String sql) {
-        List<DuckSession.Column> columns = resolved.orElseThrow().resultTypes().apply(duck.describe(sql));
+        List<DuckSession.Column> columns = resolved.orElseThrow().resultTypes().apply(bindColumns(sql));
         if (checksLiterals) QuotedConstants.check(duck, sql);
         JsonNode plan = hasDecimals || mayDivideDecimals || mayMisreadLiterals || mayRoundText
                 ? ImplicitRounding.plan(duck, sql)
@@ -278,6 +278,17 @@ public final class Planner {
                     SqlState.DATATYPE_MISMATCH,
                     "the statement needs an integer quotient, and its other divisions would drop their fractions too; write div(a, b) where an integer is meant");
         return columns;
+    }
+
+    /** Reports an unknown column in a sum as such. DuckDB would only say that it cannot choose among the variants of the sum's macro. */
+    private List<DuckSession.Column> bindColumns(String sql) {
+        try {
+            return duck.describe(sql);
+        } catch (DuckSession.Failed failed) {
+            if (failed.detail("exception_message").contains("pg_addend"))
+                duck.describe(sql.replace("pg_addend(", "pg_integer_addend("));
+            throw failed;
+        }
     }
 
     /** Returns the warnings about how the statement has read its topics so far. */
