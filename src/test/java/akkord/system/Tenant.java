@@ -15,6 +15,8 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.net.URI;
@@ -31,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.apache.qpid.jms.message.JmsMessageSupport;
 
 /** One user's clients for all doors of a node with logins. They are opened at their first use, and closed together. */
 final class Tenant implements AutoCloseable {
@@ -83,6 +86,7 @@ final class Tenant implements AutoCloseable {
         createInOwnHost(all);
         for (String host : List.of(host(), "/")) createServerNamed(host, all);
         for (String host : List.of(host(), "/")) createSubscriptionsOfJms(host, all);
+        all.add(rejectedByJms());
         try (StompClient stomp = stomp("/")) {
             stomp.subscribe("/topic/" + name + ".news", "id:news", "durable:true")
                     .call("DISCONNECT");
@@ -155,6 +159,18 @@ final class Tenant implements AutoCloseable {
         session.createSharedConsumer(session.createTopic(name + ".news"), name + "-live");
         all.add(new Holding(host, "jms.durable.|" + name + "-kept", Holding.Kind.DURABLE, false));
         all.add(new Holding(host, "jms.shared.|" + name + "-live", Holding.Kind.TEMPORARY, false));
+    }
+
+    /** Returns the dead-letter queue that the node has made for the tenant's subscriptions. */
+    private Holding rejectedByJms() throws Exception {
+        Session session = jms("/").createSession(Session.CLIENT_ACKNOWLEDGE);
+        MessageConsumer consumer =
+                session.createSharedDurableConsumer(session.createTopic(name + ".faulty"), name + "-rejecting");
+        send("/", "amq.topic", name + ".faulty");
+        Message faulty = Jms.next(consumer);
+        faulty.setIntProperty(JmsMessageSupport.JMS_AMQP_ACK_TYPE, JmsMessageSupport.REJECTED);
+        faulty.acknowledge();
+        return new Holding("/", "jms.durable.DLQ|" + name, Holding.Kind.DURABLE, false);
     }
 
     String secret() {

@@ -11,6 +11,9 @@ public final class DefaultDeadLetters {
     /** In each virtual host. The name and the limit are those of ActiveMQ Artemis. */
     public static final String QUEUE = "DLQ";
 
+    /** Followed by a user's name. It has the form of a subscription's name, so the queue is as private as the subscriptions are. */
+    private static final String OF_USER_PREFIX = "jms.durable.DLQ|";
+
     private static final int DELIVERIES_MAX = 10;
 
     private DefaultDeadLetters() {}
@@ -20,8 +23,16 @@ public final class DefaultDeadLetters {
         QueueOptions own = queue.options();
         return own.arguments().containsKey(QueueOptions.DEFAULT_DEAD_LETTERS_ARGUMENT)
                         && !QueueChange.asFirstDeclared(own).hasDeadLetters()
-                ? Optional.of(QueueName.in(queue.host(), QUEUE))
+                ? Optional.of(QueueName.in(
+                        queue.host(),
+                        queue.owner().map(DefaultDeadLetters::ofUser).orElse(QUEUE)))
                 : Optional.empty();
+    }
+
+    /** Returns the name of the queue that gets the dead letters of one user's subscriptions in a virtual host. */
+    public static String ofUser(String principal) {
+        String name = OF_USER_PREFIX + principal.substring(principal.indexOf(':') + 1);
+        return QueueName.refusal(name).isEmpty() ? name : QueueName.mapped(name);
     }
 
     /** Adds the queue's defaults to the options that it has from itself and from policies. */

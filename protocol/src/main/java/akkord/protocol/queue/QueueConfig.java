@@ -105,8 +105,9 @@ public record QueueConfig(String name, QueueOptions options) {
                 exchange.isEmpty() && key != null ? QueueName.in(host(), key) : QueueName.ofExchange(host(), exchange));
     }
 
-    /** The resource of {@link #deadLetterTarget}. */
+    /** The resource of {@link #deadLetterTarget}. A subscription needs no right to write to its owner's default dead-letter queue. */
     public Optional<Resource> deadLetterResource() {
+        if (owner().isPresent() && !options.hasDeadLetters()) return Optional.empty();
         return deadLetterTarget()
                 .map(target -> "".equals(options.deadLetterExchange())
                         ? QueueName.behindDefaultExchange(host(), target)

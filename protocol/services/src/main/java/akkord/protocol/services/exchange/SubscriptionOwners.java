@@ -1,5 +1,6 @@
 package akkord.protocol.services.exchange;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -7,6 +8,9 @@ import java.util.concurrent.CompletionStage;
  * subscription has an owner. It grants no right: the subscription itself checks them. Any thread.
  */
 public interface SubscriptionOwners {
+
+    /** Returns the owner that a new subscription of this client gets; empty without an authorizer. */
+    Optional<String> ofNew();
 
     /** Claims an existing queue, if the client may read it and may make each of its bindings. A new queue gets its owner when it is declared. */
     CompletionStage<?> claimQueue(String queue);

@@ -22,11 +22,17 @@ import akkord.protocol.security.Rights;
 import akkord.protocol.services.exchange.SubscriptionOwners;
 import akkord.protocol.services.queue.guard.QueueGuard;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Stores the owners of one connection's durable subscriptions. Any thread. */
 record HostOwners(NodeExchanges broker, String host, QueueGuard guard, HostExchanges exchanges)
         implements SubscriptionOwners {
+
+    @Override
+    public Optional<String> ofNew() {
+        return guard.newOwner();
+    }
 
     @Override
     public CompletionStage<?> claimQueue(String queue) {

@@ -1,5 +1,7 @@
 package akkord.protocol.services.queue.durable;
 
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.DeathReason;
 import akkord.protocol.queue.QueueConfig;
@@ -33,6 +35,16 @@ record LetterWriter(QueueCatalog catalog, QueueWriter writer, Supplier<ExchangeA
         if (options.deadLetterExchange() != null)
             return exchanges.get().routeDeadLetter(new QueueConfig(queue.name(), options).host(), letter.get());
         return CompletableFuture.completedFuture(options.deadLetterQueue())
-                .thenCompose(target -> writer.append(catalog.require(target), List.of(letter.get())));
+                .thenCompose(target -> writer.append(sameOwner(queue, catalog.require(target)), List.of(letter.get())));
+    }
+
+    /** Refuses a target that another user owns than the source does: anyone may have created a queue of that name first. */
+    private static StoredQueue sameOwner(StoredQueue source, StoredQueue target) {
+        Optional<String> from = source.info().config().owner();
+        Optional<String> to = target.info().config().owner();
+        if (from.isEmpty() || to.isEmpty() || from.equals(to)) return target;
+        throw new RefusedException(
+                ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                "the dead-letter queue \"" + target.name() + "\" belongs to another user: delete it");
     }
 }

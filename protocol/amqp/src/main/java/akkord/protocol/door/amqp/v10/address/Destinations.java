@@ -8,9 +8,11 @@ import akkord.protocol.exchange.Exchange;
 import akkord.protocol.queue.DefaultDeadLetters;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
+import akkord.protocol.security.QueueOwners;
 import akkord.protocol.services.exchange.VirtualHost;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +82,10 @@ public final class Destinations {
     /** Declares a queue. A durable one gets the {@link DefaultDeadLetters}, unless the client lacks a right for that, or their name is taken. */
     CompletionStage<QueueInfo> declare(String name, QueueOptions options) {
         Queues queues = host.queues();
+        Optional<String> owner =
+                QueueOwners.isSubscription(name) ? host.owners().ofNew() : Optional.empty();
+        if (owner.isPresent() && options.kind() == QueueOptions.Kind.DURABLE)
+            return declareOwned(name, options, owner.get());
         if (options.kind() != QueueOptions.Kind.DURABLE
                 || name.equals(DefaultDeadLetters.QUEUE)
                 || !hasDefaultDeadLetters) return queues.declare(name, options);
@@ -93,6 +99,26 @@ public final class Destinations {
                 .exceptionallyCompose(failure -> AmqpException.of(failure).closesConnection()
                         ? failedFuture(failure)
                         : queues.declare(name, options));
+    }
+
+    /** Other users may read the shared dead-letter queue, so the subscriptions of each user have their own. */
+    private CompletionStage<QueueInfo> declareOwned(String name, QueueOptions options, String user) {
+        Queues queues = host.queues();
+        String own = DefaultDeadLetters.ofUser(user);
+        QueueOptions asked = hasDefaultDeadLetters && !name.equals(own)
+                ? options.withArgument(QueueOptions.DEFAULT_DEAD_LETTERS_ARGUMENT, "true")
+                : options;
+        return queues.declare(name, asked)
+                .thenCompose(declared ->
+                        DefaultDeadLetters.queueOf(declared.config()).equals(Optional.of(own))
+                                ? queues.declare(own, QueueOptions.DURABLE)
+                                        // Without the right to create it, the dead letters wait in the subscription.
+                                        .exceptionallyCompose(failure ->
+                                                AmqpException.of(failure).closesConnection()
+                                                        ? failedFuture(failure)
+                                                        : completedFuture(declared))
+                                        .thenApply(exists -> declared)
+                                : completedFuture(declared));
     }
 
     /** The error for a message whose queue was deleted. The next message creates the queue again. */
