@@ -33,14 +33,21 @@ CREATE TEMP VIEW pg_attribute AS
 CREATE TEMP VIEW pg_type AS
     SELECT if(is_array, array_oid, base.oid) AS oid, if(is_array, '_', '') || name AS typname, 11::BIGINT AS typnamespace,
         10::BIGINT AS typowner, if(is_array, -1, length)::SMALLINT AS typlen, 'b' AS typtype,
-        CASE WHEN is_array THEN 'A' WHEN name = 'bool' THEN 'B' WHEN name = 'interval' THEN 'T' WHEN name IN ('text', 'name') THEN 'S'
-            WHEN regexp_matches(name, '^(int|float|numeric)') THEN 'N' WHEN regexp_matches(name, '^(date|time)') THEN 'D' ELSE 'U' END AS typcategory,
+        CASE WHEN is_array THEN 'A' WHEN name = 'bool' THEN 'B' WHEN name = 'interval' THEN 'T' WHEN name IN ('text', 'name', 'varchar', 'bpchar') THEN 'S'
+            WHEN regexp_matches(name, '^(int|float|numeric|oid)') THEN 'N' WHEN regexp_matches(name, '^(date|time)') THEN 'D' ELSE 'U' END AS typcategory,
         true AS typisdefined, ',' AS typdelim, 0::BIGINT AS typrelid, if(is_array, base.oid, 0) AS typelem,
         if(is_array, 0, array_oid) AS typarray, if(is_array, 'array_in', name || 'in') AS typinput,
-        if(is_array, 'array_recv', name || 'recv') AS typreceive, false AS typnotnull, 0::BIGINT AS typbasetype, -1 AS typtypmod,
+        if(is_array, 2400, 0)::BIGINT AS typreceive, false AS typnotnull, 0::BIGINT AS typbasetype, -1 AS typtypmod,
         0 AS typndims, 0::BIGINT AS typcollation, NULL::VARCHAR AS typdefault
-    -- JDBC takes the longest identifier from the type `name`.
-    FROM (FROM akkord_types UNION ALL SELECT 19, 'name', 'name', 1003, 256) AS base, (VALUES (false), (true)) AS kinds(is_array);
+    -- Only parameters have the added types. JDBC takes the longest identifier from the type `name`.
+    FROM (FROM akkord_types UNION ALL VALUES (18, 'char', 'char', 1002, 1), (19, 'name', 'name', 1003, 256), (26, 'oid', 'oid', 1028, 4),
+            (1042, 'bpchar', 'character', 1014, -1), (1043, 'varchar', 'character varying', 1015, -1)) AS base,
+        (VALUES (false), (true)) AS kinds(is_array);
+-- Npgsql knows an array type by this function in its typreceive.
+CREATE TEMP VIEW pg_proc AS
+    SELECT 2400::BIGINT AS oid, 'array_recv' AS proname, 11::BIGINT AS pronamespace, 'f' AS prokind, 2277::BIGINT AS prorettype,
+        false AS proretset, [2281, 26, 23]::BIGINT[] AS proargtypes, NULL::BIGINT[] AS proallargtypes, NULL::TEXT[] AS proargmodes,
+        NULL::TEXT[] AS proargnames;
 CREATE TEMP VIEW pg_database AS
     SELECT 1::BIGINT AS oid, 'akkord' AS datname, 10::BIGINT AS datdba, 6 AS encoding, 'c' AS datlocprovider, false AS datistemplate,
         true AS datallowconn, -1 AS datconnlimit, 0::BIGINT AS dattablespace, 'C' AS datcollate, 'C' AS datctype,
@@ -104,8 +111,6 @@ CREATE TEMP TABLE pg_inherits (inhrelid BIGINT, inhparent BIGINT, inhseqno INT, 
 CREATE TEMP TABLE pg_matviews (schemaname TEXT, matviewname TEXT, definition TEXT);
 CREATE TEMP TABLE pg_policy (oid BIGINT, polname TEXT, polrelid BIGINT, polcmd TEXT, polpermissive BOOLEAN, polroles BIGINT[],
     polqual TEXT, polwithcheck TEXT);
-CREATE TEMP TABLE pg_proc (oid BIGINT, proname TEXT, pronamespace BIGINT, prokind TEXT, prorettype BIGINT, proretset BOOLEAN,
-    proargtypes BIGINT[], proallargtypes BIGINT[], proargmodes TEXT[], proargnames TEXT[]);
 CREATE TEMP TABLE pg_publication (oid BIGINT, pubname TEXT, puballtables BOOLEAN);
 CREATE TEMP TABLE pg_publication_namespace (oid BIGINT, pnpubid BIGINT, pnnspid BIGINT);
 CREATE TEMP TABLE pg_publication_rel (oid BIGINT, prpubid BIGINT, prrelid BIGINT, prqual TEXT, prattrs SMALLINT[]);

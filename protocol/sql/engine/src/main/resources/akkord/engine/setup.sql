@@ -320,8 +320,12 @@ CREATE MACRO current_schemas(implicit) AS CASE WHEN implicit THEN ['pg_catalog',
 CREATE MACRO current_setting(name) AS CASE lower(name)
     WHEN 'server_version' THEN '15.0' WHEN 'server_version_num' THEN '150000' WHEN 'server_encoding' THEN 'UTF8'
     WHEN 'client_encoding' THEN 'UTF8' WHEN 'standard_conforming_strings' THEN 'on' WHEN 'search_path' THEN 'public'
+    WHEN 'jit' THEN 'off'
     WHEN 'max_index_keys' THEN '32' WHEN 'default_table_access_method' THEN 'heap' WHEN 'timezone' THEN system.main.current_setting('TimeZone')
     ELSE error('unrecognized configuration parameter "' || name || '"') END;
+-- The SQL port runs a set_config that stands alone. Within a query it can only confirm a value, as asyncpg does for jit.
+CREATE MACRO set_config(name, value, is_local) AS CASE WHEN memory.main.current_setting(name) = value THEN value
+    ELSE pg_refuse('set_config within a query cannot change ' || name || ': use SET') END;
 CREATE MACRO pg_table_is_visible(oid) AS oid % 2 = 0;
 CREATE MACRO pg_encoding_to_char(encoding) AS 'UTF8';
 CREATE MACRO pg_is_in_recovery() AS false;
@@ -330,6 +334,7 @@ CREATE MACRO format_type(oid, modifier) AS CASE oid
     WHEN 25 THEN 'text' WHEN 114 THEN 'json' WHEN 700 THEN 'real' WHEN 701 THEN 'double precision' WHEN 1082 THEN 'date'
     WHEN 1083 THEN 'time without time zone' WHEN 1114 THEN 'timestamp without time zone'
     WHEN 1184 THEN 'timestamp with time zone' WHEN 1186 THEN 'interval' WHEN 2950 THEN 'uuid' WHEN 3802 THEN 'jsonb' WHEN 2249 THEN 'record'
+    WHEN 18 THEN '"char"' WHEN 19 THEN 'name' WHEN 26 THEN 'oid' WHEN 1042 THEN 'character' WHEN 1043 THEN 'character varying'
     WHEN 1700 THEN 'numeric' || CASE WHEN modifier > 0 THEN '(' || ((modifier - 4) >> 16) || ',' || ((modifier - 4) & 65535) || ')' ELSE '' END
     WHEN oid THEN '???' END;
 CREATE MACRO pg_get_expr(expression, relation) AS NULL::VARCHAR, (expression, relation, pretty) AS NULL::VARCHAR;

@@ -50,6 +50,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
                 setup,
                 statement.getCheckpoint().getColumnsList(),
                 statement.hasLive() ? statement.getLive().getLenient() : request.getLenient());
+        topics.readAsOf(request.getSnapshot());
         Optional<KeyLookup> lookup =
                 statement.hasLive() || !statement.getDefinesView().isEmpty()
                         ? Optional.empty()
@@ -63,7 +64,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
             }
             Planner planner = new Planner(duck, topics, statement, setup);
             try {
-                if (!statement.hasLive()) return query(duck, planner);
+                if (!statement.hasLive()) return query(duck, planner, topics);
                 new LiveQuery(duck, link, planner, statement, setup.getRowBytesMax()).run();
                 return 0;
             } catch (DuckSession.Failed failed) {
@@ -82,7 +83,7 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
                         () -> new ResultRows(lookup.columns(), usesPostgresTypes, setup.getRowBytesMax()),
                         query -> {
                             link.respond(SqlResponse.newBuilder()
-                                    .setColumns(SqlColumns.newBuilder().addAllColumns(query.columns())));
+                                    .setColumns(columns(topics).addAllColumns(query.columns())));
                             if (request.getDescribeOnly()) return 0;
                             long rows = query.run(
                                     lookup.rows(),
@@ -96,20 +97,25 @@ record StatementRun(Supplier<Database> database, EngineSetup setup, SessionLink 
                         });
     }
 
-    private long query(DuckSession duck, Planner planner) {
+    private long query(DuckSession duck, Planner planner, Topics topics) {
         Plan plan = planner.plan();
         ResultRows result =
                 new ResultRows(plan.columns(), statement.getRequest().getPostgresTypes(), setup.getRowBytesMax());
         link.respond(SqlResponse.newBuilder()
-                .setColumns(SqlColumns.newBuilder()
-                        .addAllColumns(result.columns())
-                        .addAllParameterTypes(plan.parameterTypes())));
+                .setColumns(
+                        columns(topics).addAllColumns(result.columns()).addAllParameterTypes(plan.parameterTypes())));
         if (statement.getRequest().getDescribeOnly()) return 0;
         long rows = result.read(
                 duck, plan.sql(), batch -> link.respond(SqlResponse.newBuilder().setRows(batch)));
         Stream.concat(planner.notices().stream(), duck.takeNotices().stream())
                 .forEach(notice -> link.respond(SqlResponse.newBuilder().setNotice(notice)));
         return rows;
+    }
+
+    /** Begins the first response. Call it when the statement has named all its topics. */
+    private SqlColumns.Builder columns(Topics topics) {
+        SqlColumns.Builder columns = SqlColumns.newBuilder();
+        return statement.getRequest().hasSnapshot() ? columns.setSnapshot(topics.newEnds()) : columns;
     }
 
     private static SqlError.Builder error(SqlFailure failure) {

@@ -2,6 +2,10 @@ package akkord.protocol.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akkord.protocol.grpc.engine.RunStatement;
+import akkord.protocol.grpc.v1.SqlColumn;
+import akkord.protocol.grpc.v1.SqlColumns;
+import akkord.protocol.grpc.v1.SqlRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +66,45 @@ class ToolStatementsTest {
                         node.rows(
                                 "SELECT (_value#>> array['unitPrice']::text[])::decimal, _value #> (ARRAY['a', '0']::text[]) FROM orders"))
                 .containsExactly("1.5|null");
+    }
+
+    @Test
+    void asyncpgGetsOidsAsTheOnlyArrayWhenItLooksUpATypeAndConfirmsJit() {
+        String types = """
+    (SELECT t.oid, t.typelem, CASE WHEN t.typtype = 'c' THEN (SELECT array_agg(atttypid ORDER BY attnum) FROM pg_attribute
+      WHERE attrelid = t.typrelid) ELSE NULL END AS fields FROM pg_catalog.pg_type AS t)""";
+
+        SqlColumns described = describe("""
+    WITH RECURSIVE tree(oid, element, fields) AS (SELECT t.oid, t.typelem, t.fields FROM TYPES AS t WHERE t.oid = any($1::oid[])
+      UNION ALL SELECT t.oid, t.typelem, t.fields FROM TYPES t, tree WHERE t.oid = tree.element OR t.oid = any(tree.fields))
+    SELECT DISTINCT *, element::regtype::text FROM tree""".replace("TYPES", types));
+
+        assertThat(described.getColumnsList())
+                .extracting(SqlColumn::getType)
+                .containsExactly("int8", "int8", "oid[]", "text");
+        assertThat(node.rows("SELECT current_setting('jit'), set_config('jit', 'off', false)"))
+                .containsExactly("off|off");
+    }
+
+    @Test
+    void theParameterOfAnyOrAllIsAnArrayOfTheOtherSidesType() {
+        assertThat(describe("""
+    SELECT 1 FROM orders WHERE _offset = ANY($1) AND _timestamp > $2 AND _key <> ALL($3)
+      AND ($4 IS NULL OR "unitPrice" < ANY($4)) AND $5 = ANY($6::int[])""").getParameterTypesList())
+                .containsExactly("int8[]", "timestamptz", "text[]", "float8[]", "int4", "int4[]");
+    }
+
+    private SqlColumns describe(String statement) {
+        SqlColumns.Builder columns = SqlColumns.newBuilder();
+        SqlRequest.Builder request = SqlRequest.newBuilder()
+                .setStatement(statement)
+                .setDescribeOnly(true)
+                .setPostgresTypes(true);
+        node.run(RunStatement.newBuilder().setRequest(request), output -> {
+            columns.mergeFrom(output.getResponse().getColumns());
+            return true;
+        });
+        return columns.build();
     }
 
     @Test

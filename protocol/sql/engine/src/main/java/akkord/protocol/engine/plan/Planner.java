@@ -458,7 +458,7 @@ public final class Planner {
     private List<String> typeParameters(ObjectNode query) {
         List<ObjectNode> parameters = Trees.all(query, node -> Trees.is(node, "PARAMETER"));
         int count = parameters.stream().mapToInt(Planner::number).max().orElse(0);
-        List<String> inferred = duck.parameterTypes(duck.print(query));
+        List<String> inferred = ArrayParameters.inferTypes(duck, query);
         List<String> types = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             String declared =

@@ -26,6 +26,8 @@ final class TypeNames {
     private static final Pattern NESTS_ONLY_IN_DUCKDB = Pattern.compile(
             "list(_.*)?|struct_.*|map_.*|array_(value|zip|transform|apply|filter)|from_json.*|json_(extract|transform.*|keys)|regexp_extract.*");
 
+    private static final String OIDS = "oid[]";
+
     private final DuckSession duck;
     private final Origins origins;
 
@@ -81,7 +83,12 @@ final class TypeNames {
             String type = PostgresTypes.inPlaceOfJson(column.type(), value.kind() != Kind.OTHER);
             boolean staysJson = type.isEmpty()
                     || (value.kind() == Kind.OTHER && isExtension(value.sources(), Sets.newIdentityHashSet()));
-            typed.add(staysJson ? column : new DuckSession.Column(column.name(), column.type(), type));
+            // asyncpg reads this type in the query with which it learns all other array types, int8[] among them.
+            if (result.size() == described.size()
+                    && result.get(typed.size()).type().equals(OIDS)
+                    && column.type().equals("BIGINT[]"))
+                typed.add(new DuckSession.Column(column.name(), column.type(), OIDS));
+            else typed.add(staysJson ? column : new DuckSession.Column(column.name(), column.type(), type));
         }
         return typed;
     }

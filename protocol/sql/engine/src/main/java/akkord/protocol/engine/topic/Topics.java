@@ -3,14 +3,18 @@ package akkord.protocol.engine.topic;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.grpc.engine.EngineSetup;
 import akkord.protocol.grpc.engine.NodeCall;
+import akkord.protocol.grpc.engine.OffsetSpan;
 import akkord.protocol.grpc.engine.TableNames;
 import akkord.protocol.grpc.engine.TopicColumns;
 import akkord.protocol.grpc.engine.TopicState;
+import akkord.protocol.grpc.v1.SqlEndOffsets;
 import akkord.protocol.grpc.v1.SqlNotice;
+import akkord.protocol.grpc.v1.SqlSnapshot;
 import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.NearestName;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
+import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +40,9 @@ public final class Topics {
     private Set<BadValue.Kind> harmless = Set.of(BadValue.Kind.TOMBSTONE);
     private @Nullable TableNames names;
 
+    /** How far the earlier statements of a REPEATABLE READ transaction have read. */
+    private SqlSnapshot earlier = SqlSnapshot.getDefaultInstance();
+
     /** @param stored the columns of a named live query's topics */
     public Topics(SessionLink link, EngineSetup setup, List<TopicColumns> stored, boolean isLenient) {
         this.isLenient = isLenient;
@@ -45,6 +52,24 @@ public final class Topics {
         schemas = new Schemas(link);
         discovery = new Progress(link, true);
         scans = new Progress(link, false);
+    }
+
+    /** Ends the snapshot's topics at its offsets. Call it before any topic is named. */
+    public void readAsOf(SqlSnapshot snapshot) {
+        earlier = snapshot;
+    }
+
+    /** Returns the end offsets of the topics that this statement has named, and {@link #readAsOf} did not have. */
+    public SqlSnapshot newEnds() {
+        SqlSnapshot.Builder ends = SqlSnapshot.newBuilder();
+        for (TopicSnapshot topic : snapshots.values())
+            if (!earlier.containsTopics(topic.id()))
+                ends.putTopics(
+                        topic.id(),
+                        SqlEndOffsets.newBuilder()
+                                .addAllOffsets(Lists.transform(topic.spans(), ReadRange.Span::below))
+                                .build());
+        return ends.build();
     }
 
     public SessionLink link() {
@@ -148,7 +173,7 @@ public final class Topics {
 
     private TopicSnapshot exactly(String name) {
         return snapshots.computeIfAbsent(name, absent -> {
-            TopicState state = describe(name);
+            TopicState state = withEarlierEnds(describe(name));
             Optional<TopicColumns> own = stored.stream()
                     .filter(columns ->
                             columns.getTopicId().equals(state.getColumns().getTopicId()))
@@ -164,6 +189,19 @@ public final class Topics {
                     discovery,
                     scans);
         });
+    }
+
+    /** A partition that was added since then is empty. */
+    private TopicState withEarlierEnds(TopicState now) {
+        SqlEndOffsets ends = earlier.getTopicsMap().get(now.getColumns().getTopicId());
+        if (ends == null) return now;
+        TopicState.Builder state = now.toBuilder();
+        for (int partition = 0; partition < now.getPartitionsCount(); partition++) {
+            OffsetSpan.Builder span = state.getPartitionsBuilder(partition);
+            long end = partition < ends.getOffsetsCount() ? ends.getOffsets(partition) : 0;
+            span.setBelow(Math.max(span.getFrom(), Math.min(span.getBelow(), end)));
+        }
+        return state.build();
     }
 
     /** Waits out a change of leader. */

@@ -1,5 +1,7 @@
 package akkord.protocol.door.postgres.session;
 
+import akkord.protocol.sql.Token;
+
 /** A statement, as far as the door must understand it. */
 sealed interface Command {
 
@@ -11,7 +13,8 @@ sealed interface Command {
     /** Anything that the Sql service runs. @param preceding the characters before it in the client's text, for error positions */
     record Query(String text, int preceding) implements Command {}
 
-    record Begin(String tag) implements Command {}
+    /** @param isolation the level in words; empty for the session's default */
+    record Begin(String tag, String isolation) implements Command {}
 
     record Commit() implements Command {}
 
@@ -26,7 +29,21 @@ sealed interface Command {
 
     record Reset(String name, String tag) implements Command {}
 
-    record Show(String name) implements Command {}
+    /** A statement whose rows are about the session. */
+    sealed interface SessionQuery extends Command {}
+
+    record Show(String name) implements SessionQuery {}
+
+    /** A call of the function that is a whole statement. Each argument is a literal or a parameter. */
+    record SetConfig(Token name, Token value, Token isLocal) implements SessionQuery {
+        static final String FUNCTION = "set_config";
+        static final int ARGUMENTS = 3;
+    }
+
+    /** Pools call this function before they reuse a connection. There are no locks to release. */
+    record UnlockAll() implements SessionQuery {
+        static final String FUNCTION = "pg_advisory_unlock_all";
+    }
 
     record Declare(String cursor, Query query, boolean isBinary, boolean isHeld) implements Command {}
 

@@ -6,6 +6,9 @@ import akkord.protocol.sql.SqlState;
 import akkord.protocol.sql.Token;
 import akkord.protocol.sql.Tokens;
 import com.google.common.primitives.Longs;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /** Recognises the statements about a session, its transaction and its cursors. All others are queries. */
@@ -33,9 +36,9 @@ final class CommandParser {
 
     private Command command() {
         if (in.atEnd()) return new Command.Empty();
-        if (in.accept("begin")) return transactionModes(new Command.Begin("BEGIN"));
-        if (in.accept("start", "transaction")) return transactionModes(new Command.Begin("START TRANSACTION"));
-        if (in.accept("commit") || in.accept("end")) return transactionModes(new Command.Commit());
+        if (in.accept("begin")) return new Command.Begin("BEGIN", transactionModes());
+        if (in.accept("start", "transaction")) return new Command.Begin("START TRANSACTION", transactionModes());
+        if (in.accept("commit") || in.accept("end")) return commit();
         if (in.accept("rollback") || in.accept("abort")) return rollback();
         if (in.accept("savepoint")) return savepoint(new Command.Savepoint("SAVEPOINT"));
         if (in.accept("release")) return savepoint(new Command.Savepoint("RELEASE"));
@@ -49,38 +52,78 @@ final class CommandParser {
         if (in.accept("copy")) return copy();
         if (in.accept("deallocate", "prepare") || in.accept("deallocate")) return new Command.Deallocate(nameOrAll());
         if (in.accept("discard", "all")) return new Command.DiscardAll();
+        if (in.peek(1).isAny("plans", "sequences", "temp", "temporary") && in.accept("discard"))
+            return new Command.Accepted(
+                    "DISCARD " + in.name().toUpperCase(Locale.ROOT).replace("TEMPORARY", "TEMP"));
         if (in.accept("unlisten", "*")) return new Command.Accepted("UNLISTEN");
-        return query(in.rest());
+        Optional<Command> call = sessionFunction();
+        Lexer.Statement text = in.rest();
+        return call.orElseGet(() -> query(text));
+    }
+
+    /** Recognises a SELECT that is only one call of a function about the session. Consumes no token. */
+    private Optional<Command> sessionFunction() {
+        int name = in.peek(1).is("pg_catalog") && in.peek(2).is(".") ? 3 : 1;
+        if (!in.peek(0).is("select") || !in.peek(name + 1).is("(")) return Optional.empty();
+        if (in.peek(name).is(Command.UnlockAll.FUNCTION) && endsCall(name + 2))
+            return Optional.of(new Command.UnlockAll());
+        List<Token> arguments = List.of(in.peek(name + 2), in.peek(name + 4), in.peek(name + 6));
+        boolean setsConfig = in.peek(name).is(Command.SetConfig.FUNCTION)
+                && in.peek(name + 3).is(",")
+                && in.peek(name + 5).is(",")
+                && endsCall(name + 7)
+                && arguments.stream().allMatch(CommandParser::isValue);
+        return setsConfig
+                ? Optional.of(new Command.SetConfig(arguments.get(0), arguments.get(1), arguments.get(2)))
+                : Optional.empty();
+    }
+
+    private boolean endsCall(int ahead) {
+        return in.peek(ahead).is(")") && in.peek(ahead + 1).kind() == Token.Kind.END;
+    }
+
+    private static boolean isValue(Token token) {
+        return token.kind() == Token.Kind.STRING
+                || token.kind() == Token.Kind.PARAMETER
+                || token.isAny("true", "false", "null");
     }
 
     private Command.Query query(Lexer.Statement text) {
         return new Command.Query(text.text(), preceding + in.sql().codePointCount(0, text.start()));
     }
 
-    private Command transactionModes(Command command) {
-        while (in.peek(0)
-                .isAny(
-                        "work",
-                        "transaction",
-                        "isolation",
-                        "level",
-                        "read",
-                        "committed",
-                        "uncommitted",
-                        "only",
-                        "write",
-                        "not",
-                        "deferrable",
-                        ",")) in.next();
-        if (in.peek(0).isAny("repeatable", "serializable"))
-            throw new SqlFailure(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "the only isolation level is READ COMMITTED: each statement reads the topics anew");
-        return command;
+    /** Returns the isolation level among the modes; empty if they name none. */
+    private String transactionModes() {
+        String isolation = "";
+        while (true) {
+            if (in.accept("isolation", "level")) isolation = isolationLevel();
+            else if (in.peek(0).isAny("work", "transaction", "read", "only", "write", "not", "deferrable", ","))
+                in.next();
+            else return isolation;
+        }
+    }
+
+    private String isolationLevel() {
+        if (in.accept("repeatable", "read")) return SessionSettings.REPEATABLE_READ;
+        if (in.accept("read", "committed") || in.accept("read", "uncommitted")) return SessionSettings.READ_COMMITTED;
+        if (!in.peek(0).is("serializable")) throw in.syntaxError(in.peek(0));
+        throw new SqlFailure(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "the highest isolation level is REPEATABLE READ: topics have no common order of their records");
+    }
+
+    private Command setIsolation(String parameter) {
+        String isolation = transactionModes();
+        return isolation.isEmpty() ? new Command.Accepted("SET") : new Command.Set(parameter, isolation, false);
+    }
+
+    private Command commit() {
+        transactionModes();
+        return new Command.Commit();
     }
 
     private Command rollback() {
-        transactionModes(new Command.Rollback());
+        transactionModes();
         return in.accept("to") ? savepoint(new Command.RollbackToSavepoint()) : new Command.Rollback();
     }
 
@@ -91,8 +134,9 @@ final class CommandParser {
     }
 
     private Command set() {
-        if (in.accept("transaction") || in.accept("session", "characteristics", "as"))
-            return transactionModes(new Command.Accepted("SET"));
+        if (in.accept("transaction")) return setIsolation(SessionSettings.ISOLATION);
+        if (in.accept("session", "characteristics", "as")) return setIsolation(SessionSettings.DEFAULT_ISOLATION);
+        if (in.accept("session", "authorization", "default")) return new Command.Accepted("SET");
         boolean isLocal = !in.accept("session") && in.accept("local");
         String name = parameterName();
         if (!in.accept("to")) in.accept("=");

@@ -9,12 +9,10 @@ import akkord.protocol.door.postgres.wire.Responses.Signal;
 import akkord.protocol.grpc.v1.Sql;
 import akkord.protocol.grpc.v1.SqlColumn;
 import akkord.protocol.grpc.v1.SqlColumns;
-import akkord.protocol.grpc.v1.SqlDone;
 import akkord.protocol.grpc.v1.SqlParameter;
 import akkord.protocol.grpc.v1.SqlRequest;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.SqlRow;
-import akkord.protocol.grpc.v1.SqlRows;
 import akkord.protocol.grpc.v1.SqlValue;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -22,11 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Describes and executes a session's portals, for the simple and for the extended protocol. */
 final class Executions {
 
+    private static final String UNNAMED = "?column?";
     private static final CompletionStage<?> DONE = completedFuture(null);
 
     private final Responses out;
@@ -68,6 +68,7 @@ final class Executions {
     /** Without running it. */
     CompletionStage<SqlColumns> describe(Prepared statement) {
         transaction.checkAllows(statement.command);
+        if (statement.command instanceof Command.SessionQuery own) return completedFuture(SessionQueries.columns(own));
         if (!(statement.command instanceof Command.Query query))
             return columns(new Portal(statement.command, List.of(), Formats.TEXT));
         SqlRequest request =
@@ -82,7 +83,7 @@ final class Executions {
         transaction.checkAllows(portal.command);
         if (portal.command instanceof Command.Fetch fetch && !fetch.isMove())
             return result(cursor(fetch)).columns();
-        if (!(portal.command instanceof Command.Query || portal.command instanceof Command.Show))
+        if (!(portal.command instanceof Command.Query || portal.command instanceof Command.SessionQuery))
             return completedFuture(SqlColumns.getDefaultInstance());
         return result(portal).columns();
     }
@@ -95,7 +96,7 @@ final class Executions {
     CompletionStage<?> execute(Portal portal, long rowsMax) {
         Command command = portal.command;
         transaction.checkAllows(command);
-        if (command instanceof Command.Query || command instanceof Command.Show) return rows(portal, rowsMax);
+        if (command instanceof Command.Query || command instanceof Command.SessionQuery) return rows(portal, rowsMax);
         if (command instanceof Command.Fetch fetch) return fetch(fetch, portal.formats);
         if (command instanceof Command.Declare declare) return declare(declare, portal.parameters);
         if (command instanceof Command.Copy copy) return copy(copy, portal);
@@ -122,10 +123,22 @@ final class Executions {
         if (statement != null
                 && !portal.isDescribed
                 && statement.described != null
-                && !statement.described.equals(columns))
+                && !fits(statement.described, columns))
             throw new SqlFailure(SqlState.CACHED_PLAN_CHANGED, "cached plan must not change result type")
                     .withHint("The topic has a new field, or a field has a wider type. Prepare the statement again.");
         portal.formats.checkFits(columns.size());
+    }
+
+    /** A parameter's value can give a name to a column that was described without one. */
+    private static boolean fits(List<SqlColumn> described, List<SqlColumn> actual) {
+        return described.size() == actual.size()
+                && IntStream.range(0, actual.size())
+                        .allMatch(i -> described.get(i).getName().equals(UNNAMED)
+                                ? described
+                                        .get(i)
+                                        .getType()
+                                        .equals(actual.get(i).getType())
+                                : described.get(i).equals(actual.get(i)));
     }
 
     private CompletionStage<?> declare(Command.Declare declare, List<SqlParameter> parameters) {
@@ -174,7 +187,7 @@ final class Executions {
     /** Runs a command that only changes the session. Returns its tag. */
     private String change(Command command) {
         if (command instanceof Command.Begin begin) {
-            transaction.begin();
+            transaction.begin(begin.isolation());
             return begin.tag();
         } else if (command instanceof Command.Commit) return transaction.commit();
         else if (command instanceof Command.Rollback) {
@@ -229,12 +242,14 @@ final class Executions {
     private Result result(Portal portal) {
         Result result = portal.result;
         if (result == null) {
-            if (portal.command instanceof Command.Show show) result = start.apply(show(show.name()), 0);
+            if (portal.command instanceof Command.SessionQuery own)
+                result = start.apply(Source.from(new SessionQueries(settings).run(own, portal.parameters)), 0);
             else {
                 Command.Query query =
                         portal.command instanceof Command.Copy copy ? copy.query() : (Command.Query) portal.command;
-                result = start.apply(
-                        sql.execute(request(query, portal.parameters).build()), query.preceding());
+                SqlRequest.Builder request = request(query, portal.parameters);
+                if (settings.isRepeatableRead()) request.setSnapshot(objects.snapshot());
+                result = start.apply(sql.execute(request.build()), query.preceding());
             }
         }
         portal.result = result;
@@ -250,28 +265,6 @@ final class Executions {
                 .setLenient(settings.isLenient())
                 .setTimeZone(settings.timeZone())
                 .setTimeoutMs(settings.timeoutMillis());
-    }
-
-    private Source<SqlResponse, ?> show(String name) {
-        boolean isAll = name.equals(Command.ALL);
-        SqlColumns.Builder columns = SqlColumns.newBuilder();
-        for (String column : isAll ? List.of("name", "setting") : List.of(SessionSettings.canonical(name)))
-            columns.addColumns(SqlColumn.newBuilder().setName(column).setType("text"));
-        SqlRows.Builder rows = SqlRows.newBuilder();
-        if (isAll) settings.all().forEach((each, value) -> rows.addRows(row(each, value)));
-        else rows.addRows(row(settings.get(name)));
-        return Source.from(List.of(
-                SqlResponse.newBuilder().setColumns(columns).build(),
-                SqlResponse.newBuilder().setRows(rows).build(),
-                SqlResponse.newBuilder()
-                        .setDone(SqlDone.newBuilder().setCommand("SHOW"))
-                        .build()));
-    }
-
-    private static SqlRow row(String... texts) {
-        SqlRow.Builder row = SqlRow.newBuilder();
-        for (String text : texts) row.addValues(SqlValue.newBuilder().setText(text));
-        return row.build();
     }
 
     private static List<@Nullable String> texts(SqlRow row) {

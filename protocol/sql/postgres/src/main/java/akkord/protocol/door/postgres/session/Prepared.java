@@ -9,7 +9,9 @@ import akkord.protocol.grpc.v1.SqlParameter;
 import akkord.protocol.sql.Lexer;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
+import akkord.protocol.sql.SqlType;
 import akkord.protocol.sql.Token;
+import akkord.protocol.sql.Tokens;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -42,10 +44,15 @@ final class Prepared {
         command = CommandParser.parse(text, 0);
         for (int left = parse.count(); left > 0; left--) oids.add(parse.int32());
         oids.forEach(TypeOids::name);
-        for (Token token : Lexer.tokens(text))
-            if (token.kind() == Token.Kind.PARAMETER && token.text().length() <= 5)
-                while (oids.size() < Math.min(PARAMETERS_MAX, Integer.parseInt(token.text())))
-                    oids.add(TypeOids.UNSPECIFIED);
+        for (Tokens in = new Tokens(text); !in.atEnd(); ) {
+            Token token = in.next();
+            if (token.kind() != Token.Kind.PARAMETER || token.text().length() > 5) continue;
+            int number = Math.min(PARAMETERS_MAX, Integer.parseInt(token.text()));
+            while (oids.size() < number) oids.add(TypeOids.UNSPECIFIED);
+            // The engine would call it int8.
+            if (number > 0 && oids.get(number - 1) == TypeOids.UNSPECIFIED && in.accept("::", TypeOids.OID_NAME))
+                oids.set(number - 1, TypeOids.oid(TypeOids.OID_NAME + (in.accept("[") ? SqlType.ARRAY : "")));
+        }
         bytes = 2L * parse.size() + (long) PARAMETER_BYTES * oids.size();
     }
 

@@ -10,6 +10,7 @@ import akkord.protocol.grpc.v1.SqlColumns;
 import akkord.protocol.grpc.v1.SqlError;
 import akkord.protocol.grpc.v1.SqlResponse;
 import akkord.protocol.grpc.v1.SqlRow;
+import akkord.protocol.grpc.v1.SqlSnapshot;
 import akkord.protocol.net.DoorConnection;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -28,6 +29,7 @@ final class Result {
     private final Responses out;
     private final SinkQueueWithCancel<SqlResponse> responses;
     private final int preceding;
+    private final Consumer<SqlSnapshot> snapshots;
     private @Nullable SqlColumns columns;
     private Iterator<SqlRow> rows = Collections.emptyIterator();
     private @Nullable String command;
@@ -47,13 +49,18 @@ final class Result {
         }
     }
 
-    /** @param preceding is added to the position of an error */
+    /**
+     * @param preceding is added to the position of an error
+     * @param snapshots gets the end offsets of the statement's topics, if the statement has asked for them
+     */
     Result(
             DoorConnection connection,
             Responses out,
             Source<SqlResponse, ?> source,
             ActorSystem<?> system,
-            int preceding) {
+            int preceding,
+            Consumer<SqlSnapshot> snapshots) {
+        this.snapshots = snapshots;
         this.connection = connection;
         this.out = out;
         this.preceding = preceding;
@@ -162,6 +169,11 @@ final class Result {
 
     /** A live query announces new columns when a field's type widens. The protocol cannot tell the client. */
     private void takeColumns(SqlColumns announced) {
+        try {
+            if (announced.getSnapshot().getTopicsCount() > 0) snapshots.accept(announced.getSnapshot());
+        } catch (SqlFailure full) {
+            failure = full;
+        }
         if (columns == null) columns = announced;
         else if (!columns.equals(announced))
             failure = new SqlFailure(

@@ -62,7 +62,8 @@ public final class Session {
                 settings,
                 objects,
                 transaction,
-                (responses, preceding) -> new Result(connection, out, responses, system, preceding));
+                (responses, preceding) ->
+                        new Result(connection, out, responses, system, preceding, objects::extendSnapshot));
     }
 
     /** Call it again only when the stage has completed. It fails, or this throws, only if the connection must end. */

@@ -1,5 +1,6 @@
 package akkord.protocol.door.postgres.session;
 
+import akkord.protocol.grpc.v1.SqlSnapshot;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
@@ -19,6 +20,9 @@ final class SessionObjects {
     private final Map<String, Prepared> statements = new HashMap<>();
     private final Map<String, Portal> portals = new HashMap<>();
     private long bytes;
+
+    /** How far a REPEATABLE READ transaction reads the topics that it has named. */
+    private SqlSnapshot snapshot = SqlSnapshot.getDefaultInstance();
 
     SessionObjects(MemoryAccount memory, long bytesMax) {
         this.memory = memory;
@@ -77,6 +81,26 @@ final class SessionObjects {
         Map.copyOf(portals).forEach((name, portal) -> {
             if (which.test(portal)) closePortal(name);
         });
+    }
+
+    SqlSnapshot snapshot() {
+        return snapshot;
+    }
+
+    void extendSnapshot(SqlSnapshot more) {
+        SqlSnapshot merged = more.toBuilder().mergeFrom(snapshot).build();
+        reserve(weight(merged) - weight(snapshot));
+        snapshot = merged;
+    }
+
+    void dropSnapshot() {
+        if (snapshot.getTopicsCount() == 0) return;
+        release(weight(snapshot));
+        snapshot = SqlSnapshot.getDefaultInstance();
+    }
+
+    private static long weight(SqlSnapshot snapshot) {
+        return (long) Long.BYTES * snapshot.getSerializedSize();
     }
 
     void close() {

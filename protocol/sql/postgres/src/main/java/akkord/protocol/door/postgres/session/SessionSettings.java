@@ -16,6 +16,13 @@ import java.util.regex.Pattern;
 /** The run-time parameters of a session, as SET and SHOW see them. A value that Akkord would not honour is refused. */
 public final class SessionSettings {
 
+    static final String ISOLATION = "transaction_isolation";
+    static final String DEFAULT_ISOLATION = "default_transaction_isolation";
+    static final String READ_COMMITTED = "read committed";
+    static final String REPEATABLE_READ = "repeatable read";
+
+    private static final String ISOLATION_LEVELS = "read (un)?committed|" + REPEATABLE_READ;
+    private static final String SCHEMA = "\"?(\\$user|pg_catalog|public)\"?";
     private static final String TIME_ZONE = "TimeZone";
     private static final String TIMEOUT = "statement_timeout";
     private static final String LENIENT = "lenient";
@@ -34,7 +41,8 @@ public final class SessionSettings {
 
     private static final List<Parameter> PARAMETERS = List.of(
             new Parameter("application_name", "", ".*", false, true),
-            new Parameter("client_encoding", "UTF8", "utf-?8|unicode|sql_ascii", true, true),
+            // PostgreSQL ignores the punctuation in an encoding's name, and asyncpg sends it in quotes.
+            new Parameter("client_encoding", "UTF8", "\\W*(utf[-_]?8|unicode|sql_ascii)\\W*", true, true),
             new Parameter("DateStyle", "ISO, MDY", "iso(, *(mdy|dmy|ymd))?", true, true),
             new Parameter("default_transaction_read_only", "on", "on|off|true|false", true, true),
             new Parameter("in_hot_standby", "off", "off", true, true),
@@ -48,20 +56,18 @@ public final class SessionSettings {
             new Parameter(TIME_ZONE, "UTC", ".+", false, true),
             new Parameter("bytea_output", "hex", "hex", true, false),
             new Parameter("client_min_messages", "notice", "debug\\d?|log|notice|warning", false, false),
-            new Parameter("default_transaction_isolation", "read committed", "read (un)?committed", true, false),
+            new Parameter(DEFAULT_ISOLATION, READ_COMMITTED, ISOLATION_LEVELS, false, false),
             new Parameter("extra_float_digits", "1", "[123]", false, false),
+            new Parameter("jit", "off", "on|off|true|false", true, false),
             new Parameter(LENIENT, "off", "on|off|true|false", false, false),
             new Parameter("lock_timeout", "0", DURATION.pattern(), false, false),
             new Parameter("max_identifier_length", "255", "255", true, false),
-            new Parameter(
-                    "search_path",
-                    "public",
-                    "((\"?\\$user\"?|pg_catalog), *)*\"?public\"?(, *pg_catalog)?",
-                    true,
-                    false),
+            // postgres_fdw and pg_dump leave out public, and name the schema of each table.
+            new Parameter("search_path", "public", "(" + SCHEMA + "(, *" + SCHEMA + ")*)?", true, false),
             new Parameter("server_version_num", "150000", "150000", true, false),
             new Parameter(TIMEOUT, "0", DURATION.pattern(), false, false),
-            new Parameter("transaction_isolation", "read committed", "read (un)?committed", true, false),
+            // Empty unless the transaction has a level of its own.
+            new Parameter(ISOLATION, "", ISOLATION_LEVELS, false, false),
             new Parameter("transaction_read_only", "on", "on|off|true|false", true, false));
 
     private final Map<String, String> initial;
@@ -94,18 +100,28 @@ public final class SessionSettings {
     }
 
     String get(String name) {
-        return values.getOrDefault(canonical(name), "");
+        String value = values.getOrDefault(canonical(name), "");
+        return value.isEmpty() && canonical(name).equals(ISOLATION) ? get(DEFAULT_ISOLATION) : value;
+    }
+
+    /** Returns the value that the session began with. */
+    String initial(String name) {
+        return initial.getOrDefault(canonical(name), "");
+    }
+
+    boolean isRepeatableRead() {
+        return get(ISOLATION).equalsIgnoreCase(REPEATABLE_READ);
     }
 
     Map<String, String> all() {
         Map<String, String> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        sorted.putAll(values);
+        values.keySet().forEach(name -> sorted.put(name, get(name)));
         return sorted;
     }
 
     void set(String name, String value) {
         setLocal(name, value);
-        afterCommit.put(canonical(name), get(name));
+        if (!canonical(name).equals(ISOLATION)) afterCommit.put(canonical(name), get(name));
     }
 
     /** Until the transaction ends. */
@@ -118,13 +134,13 @@ public final class SessionSettings {
     }
 
     void reset(String name) {
-        String value = initial.getOrDefault(canonical(name), "");
+        String value = initial(name);
         values.put(canonical(name), value);
         afterCommit.put(canonical(name), value);
     }
 
     void resetAll() {
-        initial.keySet().forEach(this::reset);
+        for (String name : initial.keySet()) if (!name.equals(ISOLATION)) reset(name);
     }
 
     void commit() {

@@ -4,7 +4,7 @@ import akkord.protocol.sql.SqlFailure;
 import akkord.protocol.sql.SqlState;
 
 /**
- * A session's transaction. Nothing is written, so it only bounds the life of portals and settings, and refuses statements after an
+ * A session's transaction. Nothing is written, so it only bounds the life of portals, settings and its snapshot, and refuses statements after an
  * error, as drivers expect.
  */
 final class TransactionBlock {
@@ -24,7 +24,10 @@ final class TransactionBlock {
         return !isOpen ? 'I' : hasFailed ? 'E' : 'T';
     }
 
-    void begin() {
+    /** @param isolation empty for the session's default */
+    void begin(String isolation) {
+        settings.setLocal(
+                SessionSettings.ISOLATION, isolation.isEmpty() ? settings.get(SessionSettings.ISOLATION) : isolation);
         isOpen = true;
     }
 
@@ -43,6 +46,7 @@ final class TransactionBlock {
         if (hasFailed) settings.rollback();
         else settings.commit();
         objects.closePortals(portal -> !portal.isHeld);
+        objects.dropSnapshot();
         isOpen = false;
         hasFailed = false;
         return tag;

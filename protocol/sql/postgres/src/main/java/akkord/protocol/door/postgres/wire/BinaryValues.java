@@ -49,6 +49,7 @@ public final class BinaryValues {
         try {
             if (SqlType.isArray(type)) BinaryNested.writeArray(type, text, out);
             else if (type.endsWith(")")) BinaryNested.writeRow(type, text, out);
+            else if (type.equals(TypeOids.OID_NAME)) out.writeInt(Integer.parseUnsignedInt(text));
             else write(TypeOids.element(type), text, out);
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException outOfRange) {
             throw new SqlFailure(

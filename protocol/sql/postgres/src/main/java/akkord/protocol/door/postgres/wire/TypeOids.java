@@ -12,14 +12,19 @@ public final class TypeOids {
     /** The client leaves a parameter's type to the server. */
     public static final int UNSPECIFIED = 0;
 
+    /** The engine computes with oids as with {@code int8}. */
+    public static final String OID_NAME = "oid";
+
     static final int OID = 26;
 
+    private static final int OID_ARRAY = 1028;
     private static final int UNKNOWN = 705;
     private static final Map<Integer, String> NAMES = names();
 
     private TypeOids() {}
 
     public static int oid(String type) {
+        if (type.startsWith(OID_NAME)) return SqlType.isArray(type) ? OID_ARRAY : OID;
         return SqlType.isArray(type) ? element(type).arrayOid() : element(type).oid();
     }
 
@@ -55,7 +60,7 @@ public final class TypeOids {
         add(names, SqlType.TEXT, 19, 1003);
         add(names, SqlType.TEXT, 1042, 1014);
         add(names, SqlType.TEXT, 1043, 1015);
-        add(names, SqlType.INT8, OID, 1028);
+        add(names, SqlType.INT8, OID, OID_ARRAY);
         return names;
     }
 
