@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,7 @@ public final class RunningNode implements AutoCloseable {
     private final String host;
     private final Path data;
     private String jvmOptions = "";
+    private final Map<String, String> environment = new HashMap<>();
     private final Path log;
     private final List<String> options;
     private final List<String> within;
@@ -109,6 +112,11 @@ public final class RunningNode implements AutoCloseable {
         return this;
     }
 
+    RunningNode withEnvironment(String name, String value) {
+        environment.put(name, value);
+        return this;
+    }
+
     /** Starts it again, where it was, and waits until it serves. */
     RunningNode restart() {
         begin();
@@ -136,6 +144,7 @@ public final class RunningNode implements AutoCloseable {
             if (!heap.isEmpty()) builder.environment().put("AKKORD_HEAP", heap);
             if (!jvmOptions.isEmpty()) Akkord.addJvmOptions(builder, jvmOptions);
             if (loadsCounters()) Akkord.addJvmOptions(builder, counterOptions());
+            builder.environment().putAll(environment);
             process = builder.start();
             ready = new CompletableFuture<>();
             Process started = process;

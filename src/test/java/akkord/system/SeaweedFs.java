@@ -80,15 +80,20 @@ final class SeaweedFs implements AutoCloseable {
                 == 0;
     }
 
-    private String endpoint() {
+    String endpoint() {
         return "http://127.0.0.1:" + port;
     }
 
     /** With explicit keys, region and endpoint, and without the lookup of instance metadata, the SDK asks nothing but this server. */
     List<String> nodeOptions() {
+        return nodeOptions(endpoint());
+    }
+
+    /** @param endpoint of a proxy for this server */
+    List<String> nodeOptions(String endpoint) {
         return List.of(
                 "-Dakkord.store.bucket=" + BUCKET,
-                "-Dakkord.store.endpoint=" + endpoint(),
+                "-Dakkord.store.endpoint=" + endpoint,
                 "-Dakkord.store.region=us-east-1",
                 "-Dakkord.store.access-key-id=" + ACCESS_KEY,
                 "-Dakkord.store.secret-access-key=" + SECRET_KEY);

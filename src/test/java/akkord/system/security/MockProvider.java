@@ -18,6 +18,7 @@ public final class MockProvider implements AutoCloseable {
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
     private final Map<String, String> requests = new ConcurrentHashMap<>();
+    private volatile String url;
 
     record Response(int status, String singleQuotedJson) {}
 
@@ -27,18 +28,24 @@ public final class MockProvider implements AutoCloseable {
     }
 
     public MockProvider() throws IOException, JoseException {
-        answer(
-                "/.well-known/openid-configuration",
-                200,
-                "{'issuer':'URL','jwks_uri':'URL/keys','authorization_endpoint':'URL/auth','token_endpoint':'URL/token','device_authorization_endpoint':'URL/device'}"
-                        .replace("URL", url()));
+        moveTo("http://127.0.0.1:" + server.getAddress().getPort());
         answer("/keys", 200, keys.keys());
         server.createContext("/", this::serve);
         server.start();
     }
 
+    /** Makes this address, such as that of a proxy, the provider's issuer and the start of its endpoints. */
+    public void moveTo(String address) {
+        url = address;
+        answer(
+                "/.well-known/openid-configuration",
+                200,
+                "{'issuer':'URL','jwks_uri':'URL/keys','authorization_endpoint':'URL/auth','token_endpoint':'URL/token','device_authorization_endpoint':'URL/device'}"
+                        .replace("URL", address));
+    }
+
     public String url() {
-        return "http://127.0.0.1:" + server.getAddress().getPort();
+        return url;
     }
 
     /** Returns the settings below {@code akkord.authentication}. */

@@ -92,6 +92,11 @@ public final class OpenLdap implements AutoCloseable {
                 "ldap.user-base=ou=people," + BASE);
     }
 
+    /** Returns the certificate of the server's authority. */
+    public Path authority() {
+        return authority.certificate();
+    }
+
     String tlsUrl() {
         return tlsUrl;
     }

@@ -1,5 +1,6 @@
 package akkord.persistence.store;
 
+import com.google.common.base.Throwables;
 import com.google.common.cache.CacheBuilder;
 import java.io.EOFException;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.net.URI;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -152,6 +154,13 @@ final class S3Store implements ObjectStore {
                             + advice(refused.statusCode(), code),
                     refused);
         } catch (SdkException | IOException | UncheckedIOException unanswered) {
+            if (Throwables.getCausalChain(unanswered).stream().anyMatch(CertificateException.class::isInstance))
+                throw new StoreException(
+                        StoreException.Kind.MISCONFIGURED,
+                        failed
+                                + "the store's certificate is not trusted; check akkord.store.endpoint, or add its authority"
+                                + " to the JVM's trust store (-Djavax.net.ssl.trustStore): " + unanswered.getMessage(),
+                        unanswered);
             throw new StoreException(StoreException.Kind.UNAVAILABLE, failed + unanswered.getMessage(), unanswered);
         }
     }

@@ -130,6 +130,18 @@ class S3StoreTest {
         assertThat(requests).isNotEmpty();
     }
 
+    @Test
+    void aCertificateThatIsNotTrustedIsAWrongSetting(@TempDir Path folder) throws Exception {
+        HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(selfSigned(folder.resolve("keys.p12"))));
+        ObjectStore store = store(server, "https://127.0.0.1", "timeout = 1 m", this::answerAsVersionedBucket);
+
+        assertThatThrownBy(() -> StoreCheck.run(store))
+                .hasMessageContaining("javax.net.ssl.trustStore")
+                .isInstanceOfSatisfying(StoreException.class, failed -> assertThat(failed.kind())
+                        .isEqualTo(StoreException.Kind.MISCONFIGURED));
+    }
+
     private static SSLContext selfSigned(Path file) throws Exception {
         String keytool =
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
