@@ -72,7 +72,7 @@ def users_and_hosts():
     call('PUT users/guest', {'password_hash': hashed('sha256'), 'tags': 'administrator'})
     send('PUT permissions/%2F/guest', ALL)
     for _ in range(2):
-        call('PUT vhosts/shop')
+        call('PUT vhosts/shop', {'description': 'the shop', 'tags': 'prod,eu'})
         call('PUT users/app', {'password_hash': hashed('sha256'), 'tags': 'management'})
         call('PUT permissions/shop/app', {'configure': '^app\\.|^amq\\.gen', 'write': '^(app\\..*|amq\\.default)$', 'read': '^(?!orders)'})
     call('PUT users/maker', {'password_hash': hashed('sha512'), 'hashing_algorithm': 'rabbit_password_hashing_sha512', 'tags': ['policymaker']})
@@ -297,6 +297,8 @@ def definitions():
         record('POST definitions', send('POST definitions', whole))
     call('GET definitions')
     call('GET whoami', user='app')
+    described = send('GET vhosts/shop')['body']
+    assert (described['description'], sorted(described['tags'])) == ('the shop', ['eu', 'prod']), described
     call('PUT vhosts/copy')
     record('POST definitions/copy', send('POST definitions/copy', of_host))
     call('GET definitions/copy')

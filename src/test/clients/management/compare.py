@@ -9,7 +9,7 @@ import sys
 
 # These differ between any two brokers or runs, so only their types are compared.
 VARYING = re.compile(r'''(.*[ .])?(reason|rate|node|leader|members|online|peer_port|ports?|time|connected_at|uptime|mem_used|mem_limit|disk_free|disk_free_limit
-    |recv_oct|send_oct|cluster_name|(product|management|rabbit|rabbitmq)_version|(connection|channel)_details\.(connection_)?name)
+    |os_pid|fd_total|processors|run_queue|recv_oct|send_oct|cluster_name|(product|management|rabbit|rabbitmq)_version|(connection|channel)_details\.(connection_)?name)
     |(nodes|cluster-name|connections|channels)\ name''', re.X)
 IDENTITY = ['vhost', 'name', 'user', 'source', 'destination', 'protocol']
 differences = {}

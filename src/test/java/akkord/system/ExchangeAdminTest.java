@@ -12,7 +12,10 @@ import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.exchange.ExchangeType;
 import akkord.protocol.grpc.v1.Backups;
+import akkord.protocol.grpc.v1.ExchangeAdmin;
+import akkord.protocol.grpc.v1.ListVirtualHostsRequest;
 import akkord.protocol.grpc.v1.RestoreSettingsRequest;
+import akkord.protocol.grpc.v1.VirtualHostDescription;
 import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.field.FieldTable;
 import akkord.protocol.queue.field.MessageFields;
@@ -57,7 +60,7 @@ class ExchangeAdminTest {
 
     private static final String DEFINITIONS = """
             {"rabbit_version": "4.2.5", "users": [{"name": "guest"}], "policies": [{"vhost": "shop", "name": "ttl", "pattern": "", "definition": {"message-ttl": 6000000.0}}],
-             "vhosts": [{"name": "/"}, {"name": "shop"}],
+             "vhosts": [{"name": "/"}, {"name": "shop", "metadata": {"description": "the shop", "tags": ["eu"]}}],
              "exchanges": [
                {"name": "orders", "vhost": "shop", "type": "headers", "durable": true, "arguments": {}},
                {"name": "later", "vhost": "shop", "type": "x-random", "durable": true}],
@@ -226,6 +229,16 @@ class ExchangeAdminTest {
         first.run("exchange", "list", "--vhost=shop").refused("no virtual host");
         first.run("restore", backup).succeeded();
         assertThat(second.run("policy", "list", "--vhost=shop").out()).contains("message-ttl=6000000");
+        assertThat(await(second.client(ADMIN)
+                                .service(ExchangeAdmin.class)
+                                .listHosts(ListVirtualHostsRequest.getDefaultInstance()))
+                        .getDescriptionsMap())
+                .containsEntry(
+                        "shop",
+                        VirtualHostDescription.newBuilder()
+                                .setText("the shop")
+                                .addTags("eu")
+                                .build());
 
         try (TestConnection restored = connect(second, ADMIN, "shop")) {
             await(restored.host.publish("orders", message("", "after", Map.of("size", 3))));

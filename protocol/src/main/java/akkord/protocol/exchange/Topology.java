@@ -3,6 +3,7 @@ package akkord.protocol.exchange;
 import akkord.protocol.exchange.TopologyChange.AddExchange;
 import akkord.protocol.exchange.TopologyChange.AddHost;
 import akkord.protocol.exchange.TopologyChange.Bind;
+import akkord.protocol.exchange.TopologyChange.DescribeHost;
 import akkord.protocol.exchange.TopologyChange.RemoveExchange;
 import akkord.protocol.exchange.TopologyChange.RemoveHost;
 import akkord.protocol.exchange.TopologyChange.RemoveInstance;
@@ -11,6 +12,7 @@ import akkord.protocol.queue.QueueName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -28,6 +30,8 @@ public final class Topology {
 
     /** The objects and index entries of a virtual host, exchange or binding. */
     private static final long ENTRY_BYTES = 700;
+
+    private static final long TAG_BYTES = 48;
 
     /** Every virtual host has these, and they cannot be changed. */
     private static final Map<String, Exchange> PREDECLARED = Stream.of(
@@ -51,6 +55,7 @@ public final class Topology {
 
     private final Listener listener;
     private final Map<String, Map<String, Exchange>> hosts = new HashMap<>();
+    private final Map<String, DescribeHost> descriptions = new HashMap<>();
     private final Map<End, Set<Link>> bySource = new HashMap<>();
     private final Map<End, Set<Link>> byDestination = new HashMap<>();
     private final Map<Instance, Set<Link>> byInstance = new HashMap<>();
@@ -69,6 +74,7 @@ public final class Topology {
         else if (change instanceof RemoveInstance gone) remove(byInstance.getOrDefault(gone.instance(), Set.of()));
         else if (change instanceof RemoveExchange gone) remove(dropExchange(gone.host(), gone.name()));
         else if (change instanceof RemoveHost gone) removeHost(gone.host());
+        else if (change instanceof DescribeHost described) describe(described);
         else if (change instanceof TopologyChange.RequireImage required)
             imageVersion = Math.max(imageVersion, required.imageVersion());
         else {
@@ -86,6 +92,7 @@ public final class Topology {
             if (!host.equals(QueueName.DEFAULT_HOST)) changes.add(new AddHost(host));
             exchanges.values().forEach(exchange -> changes.add(new AddExchange(host, exchange)));
         });
+        changes.addAll(descriptions.values());
         links().forEach(link -> changes.add(new Bind(link, imageVersion)));
         if (imageVersion > 0) changes.add(new TopologyChange.RequireImage(imageVersion));
         return changes;
@@ -93,6 +100,11 @@ public final class Topology {
 
     public Set<String> hosts() {
         return hosts.keySet();
+    }
+
+    /** By virtual host; without the empty ones. */
+    public Map<String, DescribeHost> descriptions() {
+        return Collections.unmodifiableMap(descriptions);
     }
 
     public @Nullable Exchange exchange(String host, String name) {
@@ -150,6 +162,10 @@ public final class Topology {
                     added.host(),
                     added.exchange().name(),
                     added.exchange().arguments().json());
+        if (change instanceof DescribeHost described)
+            return ENTRY_BYTES
+                    + 2L * described.chars()
+                    + TAG_BYTES * described.tags().size();
         return 2 * ENTRY_BYTES;
     }
 
@@ -209,8 +225,17 @@ public final class Topology {
         return links;
     }
 
+    private void describe(DescribeHost description) {
+        DescribeHost former = descriptions.remove(description.host());
+        if (former != null) heapBytes -= heapBytes(former);
+        if (description.isEmpty()) return;
+        descriptions.put(description.host(), description);
+        heapBytes += heapBytes(description);
+    }
+
     private void removeHost(String host) {
         for (Exchange exchange : exchanges(host)) remove(dropExchange(host, exchange.name()));
+        describe(new DescribeHost(host, "", List.of()));
         hosts.remove(host);
         heapBytes -= heapBytes(new AddHost(host));
     }

@@ -8,6 +8,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.TopologyChange.AddExchange;
 import akkord.protocol.exchange.TopologyChange.AddHost;
 import akkord.protocol.exchange.TopologyChange.Bind;
+import akkord.protocol.exchange.TopologyChange.DescribeHost;
 import akkord.protocol.exchange.TopologyChange.RemoveExchange;
 import akkord.protocol.exchange.TopologyChange.RemoveHost;
 import akkord.protocol.exchange.TopologyChange.RemoveInstance;
@@ -28,6 +29,7 @@ public final class TopologyRules {
 
     public static final int ARGUMENTS_CHARS_MAX = 4096;
 
+    private static final int DESCRIPTION_CHARS_MAX = 1000;
     private static final String RESERVED_PREFIX = "amq.";
 
     private TopologyRules() {}
@@ -35,6 +37,7 @@ public final class TopologyRules {
     /** The checks that need no topology. They also bound the size of the change. */
     public static void checkForm(TopologyChange change) {
         if (change instanceof AddHost added) checkHost(added.host());
+        else if (change instanceof DescribeHost described) checkDescription(described);
         else if (change instanceof RemoveHost gone) {
             checkHost(gone.host());
             if (gone.host().equals(QueueName.DEFAULT_HOST)) throw forbidden("the virtual host '/' cannot be deleted");
@@ -51,6 +54,7 @@ public final class TopologyRules {
     /** False if the topology already is as the change wants it. */
     public static boolean changes(Topology topology, TopologyChange change) {
         if (change instanceof AddHost added) return !topology.hosts().contains(added.host());
+        if (change instanceof DescribeHost described) return isNew(topology, described);
         if (change instanceof RemoveHost gone) return topology.hosts().contains(gone.host());
         if (change instanceof AddExchange added) return isNew(topology, added.host(), added.exchange());
         if (change instanceof RemoveExchange gone) return isRemovable(topology, gone);
@@ -63,7 +67,10 @@ public final class TopologyRules {
 
     /** Whether the change takes more memory. */
     public static boolean adds(TopologyChange change) {
-        return change instanceof AddHost || change instanceof AddExchange || change instanceof Bind;
+        return change instanceof AddHost
+                || change instanceof AddExchange
+                || change instanceof Bind
+                || (change instanceof DescribeHost described && !described.isEmpty());
     }
 
     public static RefusedException missing(String host, Endpoint end) {
@@ -82,6 +89,21 @@ public final class TopologyRules {
         QueueName.hostRefusal(host).ifPresent(refusal -> {
             throw new RefusedException(refusal);
         });
+    }
+
+    private static void checkDescription(DescribeHost description) {
+        checkHost(description.host());
+        if (description.chars() > DESCRIPTION_CHARS_MAX)
+            throw new RefusedException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the description and the tags of a virtual host have at most " + DESCRIPTION_CHARS_MAX
+                            + " characters");
+    }
+
+    private static boolean isNew(Topology topology, DescribeHost wanted) {
+        if (!topology.hosts().contains(wanted.host())) throw missingHost(wanted.host());
+        DescribeHost existing = topology.descriptions().get(wanted.host());
+        return existing == null ? !wanted.isEmpty() : !existing.equals(wanted);
     }
 
     private static boolean isNew(Topology topology, String host, Exchange wanted) {

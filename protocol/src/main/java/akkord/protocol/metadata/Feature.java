@@ -28,6 +28,7 @@ public enum Feature {
     POLICIES(5, "policies, changes of a queue's options, and users with RabbitMQ's hashes, tags and permissions"),
     ROUTING_RULES(4, "routing rules of topics"),
     TEMPORARY_QUEUES(4, "temporary queues"),
+    HOST_DESCRIPTIONS(6, "the descriptions of virtual hosts"),
     EXCHANGES(4, "virtual hosts, exchanges and bindings"),
     SHARE_DELAYS(4, "delayed records and retry pauses in share groups"),
     KEY_ORDER(5, "order by key in share groups and queues"),

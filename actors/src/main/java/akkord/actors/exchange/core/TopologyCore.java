@@ -203,6 +203,7 @@ public final class TopologyCore {
                     bind.link().host(), bind.link().binding().destination().name());
         if (change instanceof TopologyChange.AddExchange add)
             return QueueName.in(add.host(), add.exchange().name());
+        if (change instanceof TopologyChange.DescribeHost described) return described.host();
         return change instanceof TopologyChange.AddHost add ? add.host() : "";
     }
 

@@ -52,6 +52,7 @@ class TopologyFormsTest {
         Binding toExchange = new Binding(Endpoint.exchange("amq.topic"), Endpoint.exchange("é"), "#", FieldTable.EMPTY);
         List<TopologyChange> changes = List.of(
                 new TopologyChange.AddHost("shop"),
+                new TopologyChange.DescribeHost("shop", "the shop's queues", List.of("prod", "eu")),
                 new TopologyChange.AddExchange("shop", exchange("é", Map.of("size", 3))),
                 new TopologyChange.Bind(new Link("shop", Binding.toQueue("é", "q", "k"), queue), 9),
                 new TopologyChange.Bind(new Link("shop", toExchange, null), 9),

@@ -100,11 +100,10 @@ final class ExchangeRestore implements StateKind.Import {
     @Override
     public void prepare() throws IOException, InterruptedException {
         for (BackupVirtualHost host : hosts) {
-            Retries.of(() -> node.call(
-                    ExchangeAdminMethods.CREATE_HOST,
-                    CreateVirtualHostRequest.newBuilder()
-                            .setName(host.getName())
-                            .build()));
+            CreateVirtualHostRequest.Builder create =
+                    CreateVirtualHostRequest.newBuilder().setName(host.getName());
+            if (host.hasDescription()) create.setDescription(host.getDescription());
+            Retries.of(() -> node.call(ExchangeAdminMethods.CREATE_HOST, create.build()));
             for (PolicyDefinition policy : host.getPoliciesList())
                 Retries.of(() -> node.call(ExchangeAdminMethods.SET_POLICY, policy));
             for (ExchangeDefinition exchange : host.getExchangesList())

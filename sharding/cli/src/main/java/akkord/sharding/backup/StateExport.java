@@ -14,6 +14,7 @@ import akkord.protocol.grpc.v1.ExchangeDefinition;
 import akkord.protocol.grpc.v1.ExportMirrorsRequest;
 import akkord.protocol.grpc.v1.ListPoliciesRequest;
 import akkord.protocol.grpc.v1.ListVirtualHostsRequest;
+import akkord.protocol.grpc.v1.ListVirtualHostsResponse;
 import akkord.protocol.grpc.v1.MirrorsMethods;
 import akkord.protocol.grpc.v1.ReadSecurityRequest;
 import akkord.protocol.queue.QueueConfig;
@@ -56,9 +57,11 @@ record StateExport(
     private static List<BackupVirtualHost> readHosts(AkkordClient node, Set<String> queues, Set<String> topics)
             throws IOException, InterruptedException {
         List<BackupVirtualHost> hosts = new ArrayList<>();
-        for (String name : node.call(ExchangeAdminMethods.LIST_HOSTS, ListVirtualHostsRequest.getDefaultInstance())
-                .getNamesList()) {
+        ListVirtualHostsResponse listed =
+                node.call(ExchangeAdminMethods.LIST_HOSTS, ListVirtualHostsRequest.getDefaultInstance());
+        for (String name : listed.getNamesList()) {
             BackupVirtualHost.Builder host = BackupVirtualHost.newBuilder().setName(name);
+            if (listed.containsDescriptions(name)) host.setDescription(listed.getDescriptionsOrThrow(name));
             Set<String> exchanges = new HashSet<>();
             for (ExchangeDefinition exchange : ExchangePages.exchanges(node, name))
                 if (exchanges.add(exchange.getName()) && !Topology.isPredeclared(exchange.getName()))
@@ -78,6 +81,7 @@ record StateExport(
                                     .build())
                     .getPoliciesList());
             if (!name.equals(QueueName.DEFAULT_HOST)
+                    || host.hasDescription()
                     || host.getPoliciesCount() + host.getExchangesCount() + host.getBindingsCount() > 0)
                 hosts.add(host.build());
         }

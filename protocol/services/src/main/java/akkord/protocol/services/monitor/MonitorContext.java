@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -38,6 +39,7 @@ public record MonitorContext(
         MetadataCache metadata,
         ToIntFunction<TopicImage> minInSync,
         Supplier<List<FolderUsage>> disks,
+        BooleanSupplier isLowOnMemory,
         Supplier<CompletionStage<List<GroupListing>>> groupsHere,
         Function<DescribeGroupRequest, CompletionStage<DescribeGroupResponse>> describeGroup,
         ToLongFunction<String> groupVersion,

@@ -9,6 +9,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.PartitionView;
 import akkord.protocol.partition.TierStatus;
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Collection;
 import java.util.List;
@@ -40,6 +41,13 @@ final class Usages {
                 .setHeapUsedBytes(jvm.totalMemory() - jvm.freeMemory())
                 .setHeapMaxBytes(jvm.maxMemory())
                 .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
+                .setProcessors(jvm.availableProcessors())
+                .setProcessId(ProcessHandle.current().pid())
+                .setOpenFilesMax(
+                        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                                ? unix.getMaxFileDescriptorCount()
+                                : 0)
+                .setLowOnMemory(context.isLowOnMemory().getAsBoolean())
                 .addAllThroughput(throughputs.latest(samples))
                 .setSampleIntervalMs(context.settings().sampleInterval().toMillis())
                 .build();

@@ -30,6 +30,7 @@ import akkord.protocol.grpc.v1.Topics;
 import akkord.protocol.grpc.v1.TopicsClient;
 import akkord.protocol.grpc.v1.Transactions;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.memory.core.Pool;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.roster.ClientRoster;
 import akkord.protocol.security.Caller;
@@ -343,6 +344,7 @@ public final class CoreServices implements ServiceModule {
                         context.metadata(),
                         topic -> configs.of(topic).minInsyncReplicas(),
                         new FolderCalls(context.forCluster())::disks,
+                        () -> NodeMemory.of(system).available(Pool.IN_FLIGHT) <= 0,
                         () -> context.groups().listHere(),
                         groups::describe,
                         group -> context.groups().storedVersion(group),

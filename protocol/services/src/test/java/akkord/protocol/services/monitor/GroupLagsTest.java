@@ -44,6 +44,7 @@ class GroupLagsTest implements MetadataCache {
             this,
             null,
             null,
+            () -> false,
             this::listed,
             this::describe,
             group -> offsets.get(group),

@@ -1,7 +1,6 @@
 package akkord.sharding.cli.queue;
 
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
 import akkord.protocol.grpc.v1.ExchangeAdminMethods;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListMqttRulesRequest;
@@ -102,11 +101,11 @@ final class QueueImportCommand extends NodeCommand {
 
     /** Policies come before queues, so that no queue is ever without its dead-letter exchange. */
     private void create(AkkordClient client, RabbitDefinitions wanted) throws InterruptedException {
-        List<CreateVirtualHostRequest> hostRequests = wanted.hosts.stream()
-                .map(name -> CreateVirtualHostRequest.newBuilder().setName(name).build())
-                .toList();
-        int hosts =
-                send(client, ExchangeAdminMethods.CREATE_HOST, hostRequests, each -> "virtual host " + each.getName());
+        int hosts = send(
+                client,
+                ExchangeAdminMethods.CREATE_HOST,
+                wanted.hostRequests(),
+                each -> "virtual host " + each.getName());
         int policies =
                 send(client, ExchangeAdminMethods.SET_POLICY, wanted.policies, each -> "policy " + each.getName());
         int exchanges = send(

@@ -5,6 +5,7 @@ import akkord.protocol.grpc.v1.ListVirtualHostsRequest;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.security.Account;
 import akkord.protocol.security.Caller;
 import akkord.protocol.security.Operation;
@@ -18,6 +19,7 @@ import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
@@ -34,6 +36,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** One request with its caller. It closes the virtual hosts that the request has opened. Not thread-safe. */
 final class Call implements AutoCloseable, Connection {
@@ -47,6 +51,8 @@ final class Call implements AutoCloseable, Connection {
     final Api api;
     final Client client;
     final Request request;
+    private final Supplier<Map<String, QueueOptions>> queueOptions = Suppliers.memoize(
+            () -> queues().stream().collect(Collectors.toMap(QueueInfo::name, QueueInfo::options, (one, same) -> one)));
 
     private final MemoryAccount memory;
     private final Map<String, VirtualHost> opened = new HashMap<>();
@@ -192,6 +198,11 @@ final class Call implements AutoCloseable, Connection {
         }
         byHost.keySet().removeIf(host -> !selects("vhost", host));
         return byHost.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Returns the options in effect of the queue with this name in the cluster. A request lists the queues for this only once. */
+    Optional<QueueOptions> optionsOf(String queue) {
+        return Optional.ofNullable(queueOptions.get().get(queue));
     }
 
     @Override

@@ -10,11 +10,13 @@ import akkord.protocol.grpc.v1.DisconnectClientRequest;
 import akkord.protocol.grpc.v1.ListClientsRequest;
 import akkord.protocol.grpc.v1.ListClientsResponse;
 import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.queue.proto.PolicyProtos;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Longs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The endpoints of connections, channels and consumers. They show the protocols that RabbitMQ has. */
 final class ConnectionRoutes {
@@ -175,11 +177,27 @@ final class ConnectionRoutes {
     }
 
     private static ObjectNode json(Call call, ClientConnection connection, ClientConsumer consumer) {
+        Optional<QueueOptions> queue = call.optionsOf(consumer.getQueue());
+        boolean mayWait = queue.filter(QueueOptions::singleActiveConsumer).isPresent();
         ObjectNode json = call.row()
+                // A connection does not know whose turn it is. A consumer that holds a message has had its turn.
+                .put("active", !mayWait || consumer.getUnacknowledged() > 0)
+                .put(
+                        "consumer_timeout",
+                        queue.map(QueueOptions::consumerTimeoutMillis)
+                                .filter(own -> own != QueueOptions.NONE)
+                                .orElseGet(() -> call.api
+                                        .services
+                                        .system()
+                                        .settings()
+                                        .config()
+                                        .getDuration("akkord.queue.consumer-timeout")
+                                        .toMillis()))
                 .put("consumer_tag", consumer.getTag())
                 .put("ack_required", consumer.getAcknowledges())
                 .put("exclusive", consumer.getExclusive())
                 .put("prefetch_count", consumer.getPrefetch());
+        json.putObject("arguments");
         json.putObject("queue")
                 .put("name", QueueName.local(consumer.getQueue()))
                 .put("vhost", host(connection));

@@ -6,7 +6,6 @@ import akkord.protocol.exchange.Topology;
 import akkord.protocol.grpc.v1.BindRequest;
 import akkord.protocol.grpc.v1.BindingEnd;
 import akkord.protocol.grpc.v1.CreateQueueRequest;
-import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
 import akkord.protocol.grpc.v1.ExchangeAdmin;
 import akkord.protocol.grpc.v1.ListMqttRulesRequest;
 import akkord.protocol.grpc.v1.ListUsersRequest;
@@ -56,10 +55,7 @@ final class DefinitionImport {
         Security security = call.client.service(Security.class);
         ExchangeAdmin exchanges = call.exchangeAdmin();
         wanted.keepPasswords(await(security.listUsers(ListUsersRequest.getDefaultInstance())));
-        send(
-                List.copyOf(wanted.hosts),
-                host -> exchanges.createHost(
-                        CreateVirtualHostRequest.newBuilder().setName(host).build()));
+        send(wanted.hostRequests(), exchanges::createHost);
         send(wanted.policies, exchanges::setPolicy);
         send(wanted.exchanges, exchanges::create);
         send(wanted.queues, call.client.service(QueueAdmin.class)::create);

@@ -2,6 +2,7 @@ package akkord.protocol.door.management.api;
 
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.exchange.Topology;
+import akkord.protocol.grpc.v1.VirtualHostDescription;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.security.Operation;
@@ -10,6 +11,7 @@ import akkord.protocol.services.queue.QueueInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -42,7 +44,8 @@ final class DefinitionRoutes {
                 .put("product_version", call.api.node.version());
         if (!call.has("vhost")) {
             file.set("users", Json.of(UserRoutes.list(call)));
-            file.set("vhosts", Json.lazily(call.hosts(), host -> Json.object().put("name", host)));
+            Map<String, VirtualHostDescription> descriptions = HostRoutes.descriptions(call);
+            file.set("vhosts", Json.lazily(call.hosts(), host -> HostRoutes.named(Json.object(), host, descriptions)));
             file.set("permissions", Json.of(UserRoutes.permissions(call)));
             file.putArray("topic_permissions");
             file.putArray("global_parameters");

@@ -115,7 +115,7 @@ final class HealthRoutes {
         return reply(Optional.of("this node has no such listener"), details.set("protocols", Json.of(open)));
     }
 
-    static boolean isLowOnMemory(Call call) {
+    private static boolean isLowOnMemory(Call call) {
         return NodeMemory.of(call.api.services.system()).available(Pool.IN_FLIGHT) <= 0;
     }
 

@@ -2,8 +2,9 @@ package akkord.protocol.door.management.api;
 
 import static akkord.protocol.door.management.api.Call.await;
 
-import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
 import akkord.protocol.grpc.v1.DeleteVirtualHostRequest;
+import akkord.protocol.grpc.v1.ListVirtualHostsRequest;
+import akkord.protocol.grpc.v1.VirtualHostDescription;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.definitions.RabbitJson;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -33,14 +34,12 @@ final class HostRoutes {
                         queue -> queue.config().host(),
                         Collectors.flatMapping(
                                 queue -> Stream.ofNullable(samples.get(queue.name())), Collectors.toList())));
+        Map<String, VirtualHostDescription> descriptions = descriptions(call);
         List<ObjectNode> rows = new ArrayList<>();
         for (String host : call.hosts()) {
-            ObjectNode json = call.row()
-                    .put("name", host)
-                    .put("description", "")
+            ObjectNode json = named(call.row(), host, descriptions)
                     .put("default_queue_type", "classic")
                     .put("tracing", false);
-            json.putArray("tags");
             ObjectNode states = json.putObject("cluster_state");
             call.image()
                     .nodes()
@@ -55,13 +54,28 @@ final class HostRoutes {
         return rows;
     }
 
+    /** Only a caller who may describe the cluster sees them. */
+    static Map<String, VirtualHostDescription> descriptions(Call call) {
+        if (!call.isMonitor()) return Map.of();
+        return await(call.exchangeAdmin().listHosts(ListVirtualHostsRequest.getDefaultInstance()))
+                .getDescriptionsMap();
+    }
+
+    /** Adds the virtual host's name, description and tags. */
+    static ObjectNode named(ObjectNode json, String host, Map<String, VirtualHostDescription> descriptions) {
+        VirtualHostDescription description =
+                descriptions.getOrDefault(host, VirtualHostDescription.getDefaultInstance());
+        json.put("name", host).put("description", description.getText());
+        description.getTagsList().forEach(json.putArray("tags")::add);
+        return json;
+    }
+
     /** As in RabbitMQ, the creator gets all permissions, if its rights are kept that way. */
     private static Reply create(Call call) {
         String host = call.path("vhost");
         RabbitJson.checkHostSettings(call.body());
         boolean existed = call.visibleHosts().contains(host);
-        await(call.exchangeAdmin()
-                .createHost(CreateVirtualHostRequest.newBuilder().setName(host).build()));
+        await(call.exchangeAdmin().createHost(RabbitJson.host(host, call.body())));
         if (!existed && call.account().isPresent())
             UserRoutes.alter(
                     call,

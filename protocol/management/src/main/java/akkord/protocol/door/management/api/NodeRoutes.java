@@ -7,14 +7,17 @@ import akkord.protocol.grpc.v1.FolderUsage;
 import akkord.protocol.grpc.v1.MeasureNodesRequest;
 import akkord.protocol.grpc.v1.Monitor;
 import akkord.protocol.grpc.v1.NodeUsage;
+import akkord.protocol.metadata.NodeStatus;
 import akkord.protocol.services.queue.QueueInfo;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.primitives.Ints;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,8 @@ final class NodeRoutes {
     /** Health checks ask for the overview, so it does not wait long. A sum that would lack a queue is left out. */
     static final Duration TOTALS_WITHIN = Duration.ofSeconds(2);
 
+    private static final String RATES_MODE = "basic";
+
     private NodeRoutes() {}
 
     private static ObjectNode overview(Call call) {
@@ -42,7 +47,7 @@ final class NodeRoutes {
                 .put("management_version", ThisNode.RABBITMQ_VERSION)
                 .put("cluster_name", call.image().clusterId())
                 .put("node", ThisNode.name(node.id()))
-                .put("rates_mode", "basic")
+                .put("rates_mode", RATES_MODE)
                 .put("default_queue_type", "classic")
                 .put("disable_stats", false)
                 .put("enable_queue_totals", false)
@@ -108,8 +113,19 @@ final class NodeRoutes {
                 .orElse(0);
         long freeBytesMin = HealthRoutes.diskFreeBytesMin(call);
         json.putArray("partitions");
-        if (id == call.api.node.id()) json.put("mem_alarm", HealthRoutes.isLowOnMemory(call));
+        // rabbitmqadmin 2 reads no node without these fields of Erlang and its plug-ins.
+        json.put("run_queue", 0).put("proc_total", 0).putArray("enabled_plugins");
         return json.put("uptime", usage.getUptimeMs())
+                .put("processors", usage.getProcessors())
+                .put("os_pid", Long.toString(usage.getProcessId()))
+                .put("fd_total", Ints.saturatedCast(usage.getOpenFilesMax()))
+                .put("rates_mode", RATES_MODE)
+                .put(
+                        "being_drained",
+                        Optional.ofNullable(call.image().nodes().get(id))
+                                .filter(node -> node.status() == NodeStatus.LEAVING)
+                                .isPresent())
+                .put("mem_alarm", usage.getLowOnMemory())
                 .put("mem_used", usage.getHeapUsedBytes())
                 .put("mem_limit", usage.getHeapMaxBytes())
                 .put("disk_free", freeBytes)

@@ -39,6 +39,8 @@ import akkord.protocol.grpc.v1.PolicyDefinition;
 import akkord.protocol.grpc.v1.PublishToExchangeRequest;
 import akkord.protocol.grpc.v1.PublishToExchangeResponse;
 import akkord.protocol.grpc.v1.SetPolicyResponse;
+import akkord.protocol.grpc.v1.VirtualHostDescription;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.policy.HostPolicy;
@@ -57,6 +59,7 @@ import akkord.protocol.services.queue.guard.QueueGuard;
 import akkord.protocol.services.queue.proto.PolicyProtos;
 import akkord.protocol.services.queue.proto.QueueProtos;
 import com.google.common.base.Ascii;
+import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import java.util.Comparator;
@@ -102,11 +105,17 @@ public final class ExchangeAdminService implements ExchangeAdmin {
     @Override
     public CompletionStage<CreateVirtualHostResponse> createHost(CreateVirtualHostRequest in) {
         NodeExchanges node = broker.get();
+        TopologyChange description = new TopologyChange.DescribeHost(
+                in.getName(), in.getDescription().getText(), in.getDescription().getTagsList());
+        boolean describes =
+                in.hasDescription() && node.context.metadata().image().allows(Feature.HOST_DESCRIPTIONS);
         return node.read(topology -> topology.hosts().contains(in.getName()))
                 .thenCompose(exists -> {
+                    TopologyRules.checkForm(description);
                     if (!exists) new StreamRemoval(node, in.getName()).requireNoneLeft();
                     return node.change(new TopologyChange.AddHost(in.getName()));
                 })
+                .thenCompose(added -> describes ? node.change(description) : completedFuture(added))
                 .thenApply(done -> CreateVirtualHostResponse.getDefaultInstance());
     }
 
@@ -114,6 +123,11 @@ public final class ExchangeAdminService implements ExchangeAdmin {
     public CompletionStage<ListVirtualHostsResponse> listHosts(ListVirtualHostsRequest in) {
         return broker.get().read(topology -> ListVirtualHostsResponse.newBuilder()
                 .addAllNames(new TreeSet<>(topology.hosts()))
+                .putAllDescriptions(
+                        Maps.transformValues(topology.descriptions(), stored -> VirtualHostDescription.newBuilder()
+                                .setText(stored.text())
+                                .addAllTags(stored.tags())
+                                .build()))
                 .build());
     }
 

@@ -14,6 +14,7 @@ import akkord.protocol.grpc.v1.BindingDefinition;
 import akkord.protocol.grpc.v1.BindingEnd;
 import akkord.protocol.grpc.v1.CreateExchangeRequest;
 import akkord.protocol.grpc.v1.CreateQueueRequest;
+import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
 import akkord.protocol.grpc.v1.ListMqttRulesResponse;
 import akkord.protocol.grpc.v1.ListUsersResponse;
 import akkord.protocol.grpc.v1.MqttRule;
@@ -56,6 +57,9 @@ public final class RabbitDefinitions {
 
     /** Without the default one. */
     public final Set<String> hosts = new LinkedHashSet<>();
+
+    /** The requests for the virtual hosts that the file lists, by name. */
+    private final Map<String, CreateVirtualHostRequest> listedHosts = new HashMap<>();
 
     public final List<PolicyDefinition> policies = new ArrayList<>();
     public final List<CreateExchangeRequest> exchanges = new ArrayList<>();
@@ -153,9 +157,19 @@ public final class RabbitDefinitions {
         into.add(kind + " " + label(entry) + ": " + why);
     }
 
+    /** Returns a request for each of the {@link #hosts}. */
+    public List<CreateVirtualHostRequest> hostRequests() {
+        return hosts.stream()
+                .map(name -> listedHosts.getOrDefault(
+                        name,
+                        CreateVirtualHostRequest.newBuilder().setName(name).build()))
+                .toList();
+    }
+
     private void addHost(JsonNode entry) {
         TopologyRules.checkHost(text(entry, "name"));
         hosts.add(text(entry, "name"));
+        listedHosts.put(text(entry, "name"), RabbitJson.host(text(entry, "name"), entry));
         RabbitJson.checkHostSettings(entry);
     }
 

@@ -5,6 +5,7 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.exchange.ExchangeType;
 import akkord.protocol.grpc.v1.AlterAccountRequest;
+import akkord.protocol.grpc.v1.CreateVirtualHostRequest;
 import akkord.protocol.grpc.v1.HostPermission;
 import akkord.protocol.grpc.v1.PolicyDefinition;
 import akkord.protocol.policy.HostPolicy;
@@ -17,6 +18,7 @@ import akkord.protocol.security.PasswordHash;
 import akkord.protocol.services.queue.proto.PolicyProtos;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import com.google.common.primitives.Doubles;
 import java.util.HashMap;
 import java.util.List;
@@ -107,6 +109,26 @@ public final class RabbitJson {
         if (!List.of("", "classic", "undefined").contains(type))
             throw invalid("a virtual host cannot have the default queue type " + type
                     + ": declare its queues with x-queue-type");
+    }
+
+    /** Returns the request for a virtual host. It has a description only if the JSON has one, or tags, as a list or with commas. */
+    public static CreateVirtualHostRequest host(String name, JsonNode json) {
+        CreateVirtualHostRequest.Builder host =
+                CreateVirtualHostRequest.newBuilder().setName(name);
+        // RabbitMQ's exports have the two fields in "metadata".
+        JsonNode fields = json.path("metadata").isObject() ? json.path("metadata") : json;
+        if (!fields.hasNonNull("description") && !fields.hasNonNull("tags")) return host.build();
+        JsonNode tags = fields.path("tags");
+        host.getDescriptionBuilder()
+                .setText(text(fields, "description", ""))
+                .addAllTags(
+                        tags.isArray()
+                                ? Iterables.transform(tags, JsonNode::asText)
+                                : Splitter.on(',')
+                                        .trimResults()
+                                        .omitEmptyStrings()
+                                        .split(text(fields, "tags", "")));
+        return host.build();
     }
 
     public static String text(JsonNode json, String field) {
