@@ -27,7 +27,7 @@ def enter(keys, expected):
 
 
 enter("", "akkord> ")
-enter("SET lenient = on;\r", "akkord> ")
+enter("SET lenient = on;\r", r"\n.*akkord> ")
 enter("SELECT 1 FROM sal\t", "sales")
 enter("\r", r"\.\.\.> ")
 enter("HAVING 10 = max(pri\t", "price")

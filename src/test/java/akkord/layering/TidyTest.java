@@ -49,6 +49,9 @@ class TidyTest {
             Map.entry("ConsistentCut.java", "is part of a blocking command"),
             Map.entry("MirrorPromoteCommand.java", "is part of a blocking command"),
             Map.entry("MirrorVerifyCommand.java", "is part of a blocking command"),
+            Map.entry(
+                    "LiveStore.java",
+                    "waits between attempts at a change, on the threads for statements about live queries"),
             Map.entry("Promotion.java", "polls on a mirror's own thread"),
             Map.entry("TargetCluster.java", "polls on a mirror's own thread"),
             Map.entry("Eventually.java", "polls a test's condition"),

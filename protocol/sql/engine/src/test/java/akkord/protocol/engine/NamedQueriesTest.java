@@ -446,6 +446,8 @@ class NamedQueriesTest {
 
         assertThat(node.rows("SELECT _key FROM out")).containsExactly("a", "c");
         assertThat(query.statement.getCheckpoint().getUnreadable()).isEqualTo(1);
+        assertThat(node.rows("SELECT _headers->>'akkord-source', count(*) FROM errors GROUP BY 1"))
+                .containsExactly("t/0/1|1");
     }
 
     @Test

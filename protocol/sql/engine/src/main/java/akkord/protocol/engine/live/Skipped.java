@@ -92,7 +92,10 @@ final class Skipped {
         whole.addAllHeaders(record.getHeadersList());
         boolean fits = whole.build().getSerializedSize() + RecordBuffer.BATCH_OVERHEAD
                 <= target.getErrors().getBatchBytesMax();
-        letters.add(fits ? whole : letter);
+        NewRecord.Builder written = fits ? whole : letter;
+        // Only a tombstone that RETRY will read must stay one.
+        if (!written.hasValue() && !(fits && origin.isPresent())) written.setValue(ByteString.EMPTY);
+        letters.add(written);
         if (fits && origin.isPresent()) kept++;
     }
 

@@ -31,8 +31,6 @@ record LiveTopics(LiveContext context) {
     private static final int GROWTH = 4;
 
     private static final int BATCH_BYTES_MAX = 16 << 20;
-    /** Above the largest record that a query reads with the default settings. */
-    private static final int ERRORS_BATCH_BYTES_MAX = 32 << 20;
 
     private static final int ID_CHARS = 8;
 
@@ -50,8 +48,9 @@ record LiveTopics(LiveContext context) {
         if (definition.getUsesSchema() && results.getValues() == Encoding.PLAIN) results.setValues(Encoding.SCHEMA);
         String errors = errorsTopic(name, definition);
         if (!errors.isEmpty()) target.setErrors(describe(errors));
+        // The query's own topic for errors is missing until its first record.
         if (target.getErrors().getBatchBytesMax() == Integer.MAX_VALUE)
-            target.getErrorsBuilder().setBatchBytesMax(ERRORS_BATCH_BYTES_MAX);
+            target.getErrorsBuilder().setBatchBytesMax(BATCH_BYTES_MAX);
         return target.setResults(results).build();
     }
 
@@ -78,7 +77,7 @@ record LiveTopics(LiveContext context) {
                         .putConfig("cleanup.policy", "delete")
                         .putConfig("retention.ms", "-1")
                         .putConfig("retention.bytes", "-1")
-                        .putConfig("max.message.bytes", Integer.toString(ERRORS_BATCH_BYTES_MAX)));
+                        .putConfig("max.message.bytes", Integer.toString(BATCH_BYTES_MAX)));
     }
 
     /** For a missing topic no limits apply, so that a write fails and is repeated. */
