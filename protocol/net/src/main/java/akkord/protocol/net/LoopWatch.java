@@ -52,6 +52,7 @@ public final class LoopWatch {
     private long startCpuNanos;
     private long usedMillis;
     private long reportedMillis;
+    private long stackMillis;
     private StackTraceElement[] stack = {};
 
     private LoopWatch(Path report) {
@@ -88,15 +89,20 @@ public final class LoopWatch {
             startCpuNanos = cpuNanos;
             usedMillis = 0;
             reportedMillis = 0;
+            stackMillis = 0;
             return;
         }
         long millis = NANOSECONDS.toMillis(cpuNanos - startCpuNanos);
-        if (millis < REPORTED_MILLIS_MIN || millis == usedMillis) return;
-        StackTraceElement[] frames = loop.getStackTrace();
+        if (millis < REPORTED_MILLIS_MIN) return;
+        // The stack is taken again whenever the time has doubled. That of the last sample would often show only the
+        // task's end.
+        boolean isStackDue = millis >= 2 * stackMillis;
+        StackTraceElement[] frames = isStackDue ? loop.getStackTrace() : stack;
         // Otherwise the time or the stack may be those of a later task.
         if (task.get() != current) return;
         usedMillis = millis;
         stack = frames;
+        if (isStackDue) stackMillis = millis;
         if (usedMillis >= reportedMillis + INTERIM_REPORT_MILLIS) write("is still running");
     }
 
