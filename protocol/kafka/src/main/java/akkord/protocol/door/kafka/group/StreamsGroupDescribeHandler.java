@@ -2,13 +2,13 @@ package akkord.protocol.door.kafka.group;
 
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
+import akkord.protocol.door.kafka.handler.Answers;
 import akkord.protocol.door.kafka.handler.Operations;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.StreamsDescribed;
 import akkord.protocol.group.streams.TaskIds;
 import akkord.protocol.group.streams.TaskOffset;
 import akkord.protocol.group.streams.Tasks;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,14 +40,8 @@ final class StreamsGroupDescribeHandler implements RequestHandler<StreamsGroupDe
 
     @Override
     public void handle(Call call, StreamsGroupDescribeRequestData request) {
-        List<CompletableFuture<DescribedGroup>> described = new ArrayList<>();
-        for (String group : new LinkedHashSet<>(request.groupIds()))
-            described.add(describe(call, group, request).toCompletableFuture());
-        CompletableFuture.allOf(described.toArray(CompletableFuture[]::new)).thenAccept(all -> {
-            StreamsGroupDescribeResponseData response = new StreamsGroupDescribeResponseData();
-            described.forEach(each -> response.groups().add(each.join()));
-            call.answer(response);
-        });
+        Answers.ofEach(new LinkedHashSet<>(request.groupIds()), group -> describe(call, group, request))
+                .thenAccept(groups -> call.answer(new StreamsGroupDescribeResponseData().setGroups(groups)));
     }
 
     /** Never fails. */
