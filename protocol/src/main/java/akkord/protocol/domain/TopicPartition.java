@@ -1,7 +1,13 @@
 package akkord.protocol.domain;
 
-/** One partition of a topic, by the topic's name. */
-public record TopicPartition(String topic, int partition) {
+/** One partition of a topic, by the topic's name. Ordered by both, so that hash tables stay fast when hash codes collide. */
+public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
+
+    @Override
+    public int compareTo(TopicPartition other) {
+        int byTopic = topic.compareTo(other.topic);
+        return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
+    }
 
     /**
      * A record's own hash codes of {@code topic1} and {@code topic2} are 31 apart, so topics with more partitions would

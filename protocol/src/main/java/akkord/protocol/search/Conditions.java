@@ -6,6 +6,7 @@ import akkord.protocol.codec.DamagedBatchException;
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
 import akkord.protocol.partition.Sought;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Set;
@@ -80,9 +81,10 @@ public final class Conditions {
         return new Conditions(this, forms, amongKeys);
     }
 
-    /** The same conditions, for the records with one of these keys. An empty list allows any key. */
+    /** The same conditions, for the records with one of these keys. An empty list allows any key. The keys are sorted, since their hash codes may collide. */
     public Conditions among(List<ByteString> keys) {
-        return new Conditions(this, decoded, Set.copyOf(keys));
+        return new Conditions(
+                this, decoded, ImmutableSortedSet.copyOf(ByteString.unsignedLexicographicalComparator(), keys));
     }
 
     boolean includesAborted() {

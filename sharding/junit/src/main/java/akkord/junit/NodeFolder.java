@@ -124,7 +124,7 @@ final class NodeFolder {
         }
     }
 
-    /** Akkord's jars come first, because they replace classes of Ratis. The wildcard keeps the command short enough for Windows. */
+    /** Akkord's jars come first, because they replace classes of Ratis and kafka-clients. The wildcard keeps the command short enough for Windows. */
     private String classPath() throws IOException {
         Path libraries = path.resolve(LIBRARIES);
         StringBuilder classPath = new StringBuilder();

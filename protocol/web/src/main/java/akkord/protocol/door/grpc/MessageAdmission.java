@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import akka.NotUsed;
 import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
+import akkord.protocol.domain.HashCollisions;
 import akkord.protocol.door.grpc.port.Exchange;
 import akkord.protocol.grpc.v1.LocateTopicRequest;
 import akkord.protocol.grpc.v1.ProduceBatchesRequest;
@@ -73,6 +74,8 @@ final class MessageAdmission {
         long weight = MessageWeight.of(frame.size(), elements);
         if (!isProduce) {
             keep(Math.max(0, weight - INCLUDED_BYTES));
+            if (method != null && elements > HashCollisions.UNCHECKED_ELEMENTS_MAX)
+                MessageWeight.checkNames(message, method.getInputType());
             exchange.receiving().set(0);
             return completedFuture(frame);
         }

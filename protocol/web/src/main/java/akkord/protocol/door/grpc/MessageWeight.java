@@ -1,5 +1,6 @@
 package akkord.protocol.door.grpc;
 
+import akkord.protocol.domain.HashCollisions;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -20,11 +21,25 @@ final class MessageWeight {
 
     private long elements;
 
-    private MessageWeight() {}
+    /** Gets the texts of the message, if they are to be checked. */
+    private final @Nullable HashCollisions collisions;
+
+    private MessageWeight(@Nullable HashCollisions collisions) {
+        this.collisions = collisions;
+    }
 
     /** Counts nested messages, repeated values and unknown fields. In a malformed message, counts up to the error. */
     static long elements(byte[] message, @Nullable Descriptor type) {
-        MessageWeight weight = new MessageWeight();
+        return walk(message, type, null);
+    }
+
+    /** Refuses a message with too many {@link HashCollisions} among its names. */
+    static void checkNames(byte[] message, Descriptor type) {
+        walk(message, type, new HashCollisions());
+    }
+
+    private static long walk(byte[] message, @Nullable Descriptor type, @Nullable HashCollisions collisions) {
+        MessageWeight weight = new MessageWeight(collisions);
         try {
             weight.count(CodedInputStream.newInstance(message), type, 0);
         } catch (IOException malformed) {
@@ -47,6 +62,11 @@ final class MessageWeight {
                 int outer = in.pushLimit(in.readRawVarint32());
                 count(in, field.getMessageType(), depth + 1);
                 in.popLimit(outer);
+            } else if (collisions != null
+                    && field != null
+                    && field.getType() == FieldDescriptor.Type.STRING
+                    && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                collisions.count(in.readString());
             } else if (wireType != WireFormat.WIRETYPE_START_GROUP && wireType != WireFormat.WIRETYPE_END_GROUP) {
                 // A group has no length, so its fields are counted as they follow.
                 in.skipField(tag);

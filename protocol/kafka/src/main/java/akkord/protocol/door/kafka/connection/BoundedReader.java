@@ -1,7 +1,9 @@
 package akkord.protocol.door.kafka.connection;
 
+import akkord.protocol.domain.HashCollisions;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a message of at most so many elements. Without it a request of 100 MB becomes gigabytes of objects: an
  * element may be two bytes on the wire, and a count alone makes the generated readers reserve a list of that length.
+ * The names and ids of a large message are also checked for {@link HashCollisions}.
  */
 final class BoundedReader extends ByteBufferAccessor {
 
@@ -17,16 +20,11 @@ final class BoundedReader extends ByteBufferAccessor {
     private int elements;
     private int lastInt;
     private boolean compact;
-    private @Nullable Runnable checkOfLargeRequest;
+    private @Nullable HashCollisions collisions;
 
     BoundedReader(ByteBuffer bytes, int elementsMax) {
         super(bytes);
         this.elementsMax = elementsMax;
-    }
-
-    /** Runs the check once, before more than {@link RepeatedKeys#REPEATS_MAX} elements are read. Ordinary requests have fewer. */
-    void checkIfLarge(Runnable check) {
-        checkOfLargeRequest = check;
     }
 
     /** Elements of arrays, and tagged fields, so far. */
@@ -48,6 +46,21 @@ final class BoundedReader extends ByteBufferAccessor {
         return lastInt;
     }
 
+    @Override
+    public String readString(int length) {
+        return checked(super.readString(length));
+    }
+
+    @Override
+    public Uuid readUuid() {
+        return checked(super.readUuid());
+    }
+
+    private <T> T checked(T name) {
+        if (collisions != null) collisions.count(name);
+        return name;
+    }
+
     /** The generated readers call this right after reading an array's length, which compact arrays encode plus one. */
     @Override
     public int remaining() {
@@ -67,9 +80,6 @@ final class BoundedReader extends ByteBufferAccessor {
         if (more > elementsMax - elements)
             throw new InvalidRequestException("it lists more than " + elementsMax + " things");
         elements += more;
-        if (elements > RepeatedKeys.REPEATS_MAX && checkOfLargeRequest != null) {
-            checkOfLargeRequest.run();
-            checkOfLargeRequest = null;
-        }
+        if (elements > HashCollisions.UNCHECKED_ELEMENTS_MAX && collisions == null) collisions = new HashCollisions();
     }
 }

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /** Turns a frame into header and message. Records in the message are slices of the frame. */
@@ -36,8 +35,6 @@ final class RequestDecoder {
         RequestHeaderData header = new RequestHeaderData(in, kind.key().requestHeaderVersion(version));
         int bodyAt = bytes.position();
         ApiMessage body = kind.key().messageType.newRequest();
-        in.checkIfLarge(
-                () -> RepeatedKeys.check(kind.key(), version, bytes.duplicate().position(bodyAt), elementsMax));
         body.read(in, version);
         return new Decoded(header, body, bodyAt, in.elements());
     }
@@ -51,8 +48,7 @@ final class RequestDecoder {
     static AbstractRequest parseAgain(ByteBuf frame, int bodyAt, RequestRow kind) {
         ByteBuffer bytes = frame.nioBuffer();
         bytes.position(bodyAt);
-        RepeatedKeys.checkForErrorResponse(kind.key(), apiVersion(frame), bytes);
-        return AbstractRequest.parseRequest(kind.key(), apiVersion(frame), new ByteBufferAccessor(bytes)).request;
+        return AbstractRequest.parseRequest(kind.key(), apiVersion(frame), new PartitionCollisions(bytes)).request;
     }
 
     /**

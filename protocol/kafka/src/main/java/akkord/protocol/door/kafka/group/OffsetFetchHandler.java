@@ -2,9 +2,10 @@ package akkord.protocol.door.kafka.group;
 
 import akkord.protocol.door.kafka.connection.Call;
 import akkord.protocol.door.kafka.connection.RequestHandler;
-import java.util.ArrayList;
+import akkord.protocol.door.kafka.handler.Answers;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
@@ -32,19 +33,20 @@ final class OffsetFetchHandler implements RequestHandler<OffsetFetchRequestData>
     public void handle(Call call, OffsetFetchRequestData request) {
         boolean byId = call.version() >= TOPIC_IDS_FROM;
         // A group that is repeated is answered once: each copy could ask for all of its offsets.
+        // Texts are compared, because a hash table stays fast when theirs collide.
+        Set<String> seen = new HashSet<>();
         List<OffsetFetchRequestGroup> asked = call.version() >= SEVERAL_FROM
-                ? request.groups().stream().distinct().toList()
+                ? request.groups().stream()
+                        .filter(group -> request.groups().size() == 1 || seen.add(group.toString()))
+                        .toList()
                 : List.of(single(request));
-        List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
-        for (OffsetFetchRequestGroup group : asked)
-            answers.add(offsets.of(group, request.requireStable(), byId).toCompletableFuture());
-        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).thenAccept(all -> {
-            OffsetFetchResponseData response = new OffsetFetchResponseData();
-            if (call.version() >= SEVERAL_FROM)
-                answers.forEach(answer -> response.groups().add(answer.join()));
-            else single(call, response, answers.get(0).join());
-            call.answer(response);
-        });
+        Answers.ofEach(asked, group -> offsets.of(group, request.requireStable(), byId))
+                .thenAccept(answers -> {
+                    OffsetFetchResponseData response = new OffsetFetchResponseData();
+                    if (call.version() >= SEVERAL_FROM) response.setGroups(answers);
+                    else single(call, response, answers.get(0));
+                    call.answer(response);
+                });
     }
 
     private static OffsetFetchRequestGroup single(OffsetFetchRequestData request) {

@@ -3,6 +3,7 @@ package akkord.protocol.door.kafka.handler;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -10,8 +11,18 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 
-/** A partition as a fetch names it: by name (id zero) or by id (name empty). */
-public record PartitionKey(String topic, TopicId id, int partition) {
+/** A partition as a fetch names it: by name (id zero) or by id (name empty). Ordered, so that hash tables stay fast when hash codes collide. */
+public record PartitionKey(String topic, TopicId id, int partition) implements Comparable<PartitionKey> {
+
+    private static final Comparator<PartitionKey> ORDER = Comparator.comparingInt(PartitionKey::partition)
+            .thenComparing(PartitionKey::topic)
+            .thenComparingLong(key -> key.id.high())
+            .thenComparingLong(key -> key.id.low());
+
+    @Override
+    public int compareTo(PartitionKey other) {
+        return ORDER.compare(this, other);
+    }
 
     public static PartitionKey of(FetchTopic topic, int partition) {
         return new PartitionKey(topic.topic(), Ids.ours(topic.topicId()), partition);

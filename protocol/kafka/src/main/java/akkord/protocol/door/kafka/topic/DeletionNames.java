@@ -8,22 +8,30 @@ import akkord.protocol.domain.TopicId;
 import akkord.protocol.door.kafka.handler.Timeouts;
 import akkord.protocol.metadata.InternalTopics;
 import akkord.protocol.metadata.MetadataImage;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The topics that one request wants deleted, by name or by id: each may be named once, in one way. */
 final class DeletionNames {
 
     private final MetadataImage image;
-    private final Map<TopicRef, Integer> times = new HashMap<>();
+
+    /** Sorted, because different pairs of a name and an id can have equal hash codes. */
+    private final Map<TopicRef, Integer> times =
+            new TreeMap<>(Comparator.comparing(TopicRef::name, Comparator.<String>nullsFirst(Comparator.naturalOrder()))
+                    .thenComparing(ref -> String.valueOf(ref.id())));
+
     private final List<TopicRef> once;
 
     DeletionNames(List<TopicRef> refs, MetadataImage image) {
         this.image = image;
-        refs.forEach(ref -> times.merge(ref, 1, Integer::sum));
-        this.once = refs.stream().distinct().filter(ref -> !isNamedToo(ref)).toList();
+        List<TopicRef> distinct = new ArrayList<>();
+        for (TopicRef ref : refs) if (times.merge(ref, 1, Integer::sum) == 1) distinct.add(ref);
+        this.once = distinct.stream().filter(ref -> !isNamedToo(ref)).toList();
     }
 
     /** The distinct topics in request order, without the ids of topics that are also given by name. */

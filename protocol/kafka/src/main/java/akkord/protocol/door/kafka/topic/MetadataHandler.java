@@ -13,11 +13,12 @@ import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.security.Resource;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -88,8 +89,11 @@ final class MetadataHandler implements RequestHandler<MetadataRequestData> {
     private List<MetadataResponseTopic> asked(Call call, MetadataRequestData request, Map<String, Errors> failures) {
         MetadataImage image = context.metadata().image();
         List<MetadataResponseTopic> topics = new ArrayList<>();
-        Set<MetadataRequestTopic> once = new LinkedHashSet<>(request.topics());
-        for (MetadataRequestTopic topic : once) {
+        // Sorted, because different pairs of a name and an id can have equal hash codes.
+        Set<MetadataRequestTopic> seen = new TreeSet<>(Comparator.comparing(MetadataRequestTopic::topicId)
+                .thenComparing(MetadataRequestTopic::name, Comparator.nullsFirst(Comparator.naturalOrder())));
+        for (MetadataRequestTopic topic : request.topics()) {
+            if (!seen.add(topic)) continue;
             String name = topic.name();
             MetadataResponseTopic described = name == null || isById(topic)
                     ? descriptions.byId(image, topic.topicId(), request.includeTopicAuthorizedOperations())
