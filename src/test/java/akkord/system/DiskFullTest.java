@@ -36,6 +36,21 @@ class DiskFullTest {
         }
     }
 
+    /** The engine unpacks DuckDB's library into the data folder. */
+    @Test
+    void sqlWorksAsSoonAsThereIsSpaceAlthoughItsEngineHasFailedToStart() {
+        Path folderOfDisk = folder.resolve("disk");
+        try (SmallDisk disk = SmallDisk.at(folderOfDisk, 256);
+                RunningNode node = RunningNode.start(folderOfDisk.resolve("node"))) {
+            disk.take(240);
+            node.run("sql", "SELECT 6 * 7").refused("the SQL engine cannot start", "no space left");
+
+            disk.free();
+
+            assertThat(node.run("sql", "SELECT 6 * 7").succeeded().out()).contains("42");
+        }
+    }
+
     /** As when it is not mounted any more: what is open stays open, and nothing new can be made. */
     @Test
     void aFolderThatIsTakenAwayTakesOnlyItsPartitionsWithItUntilItIsBack() throws Exception {

@@ -1,11 +1,18 @@
 package akkord.protocol.engine;
 
+import akkord.protocol.domain.SystemError;
 import akkord.protocol.engine.duckdb.Database;
 import akkord.protocol.engine.link.NodeLink;
 import akkord.protocol.engine.link.SessionLink;
 import akkord.protocol.grpc.engine.EngineSetup;
+import akkord.protocol.grpc.engine.FromEngine;
 import akkord.protocol.grpc.engine.ToEngine;
+import akkord.protocol.grpc.v1.SqlError;
+import akkord.protocol.grpc.v1.SqlResponse;
+import akkord.protocol.sql.SqlFailure;
+import akkord.protocol.sql.SqlState;
 import com.google.common.base.Suppliers;
+import com.google.common.base.Throwables;
 import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -45,7 +52,7 @@ public final class EngineMain {
     }
 
     private static void serve(NodeLink node, EngineSetup setup) throws IOException {
-        Supplier<Database> database = Suppliers.memoize(() -> Database.open(setup));
+        Supplier<Database> database = Suppliers.memoize(() -> open(node, setup));
         Map<Integer, SessionLink> sessions = new ConcurrentHashMap<>();
         Executor threads = Executors.newCachedThreadPool();
         while (true) {
@@ -63,6 +70,38 @@ public final class EngineMain {
                 if (link != null) link.received(message);
             }
         }
+    }
+
+    /**
+     * Starts DuckDB, or has the node end this process. The JVM never loads a failed library again, but the next statement's process may
+     * find the cause gone.
+     */
+    private static Database open(NodeLink node, EngineSetup setup) {
+        try {
+            return Database.open(setup);
+        } catch (RuntimeException failed) {
+            SqlFailure why = startFailure(failed);
+            SqlError.Builder error = SqlError.newBuilder()
+                    .setSqlstate(why.state().code())
+                    .setMessage(why.getMessage())
+                    .setHint(why.hint());
+            // Without a session, the error is that of the whole process.
+            node.send(FromEngine.newBuilder()
+                    .setResponse(SqlResponse.newBuilder().setError(error))
+                    .build());
+            throw why;
+        }
+    }
+
+    private static SqlFailure startFailure(RuntimeException failed) {
+        Throwable cause = Throwables.getRootCause(failed);
+        boolean isDiskFull = SystemError.DISK_FULL.caused(cause);
+        if (failed instanceof SqlFailure unsupported && !isDiskFull) return unsupported;
+        return new SqlFailure(
+                SqlState.SYSTEM_ERROR,
+                "the SQL engine cannot start: "
+                        + (isDiskFull ? "the node's data folder has no space left for its library" : cause)
+                        + "; the next statement tries again");
     }
 
     /** When Linux runs out of memory, it then kills this process before the node. */

@@ -47,6 +47,9 @@ public final class EngineProcess {
     /** The bytes that a message may have besides its largest row. */
     private static final int MESSAGE_SLACK_BYTES = 8 << 20;
 
+    /** An error without a session says that the process can run no statement. */
+    private static final int NO_SESSION = 0;
+
     /** Receives the messages of one statement, on the reading thread. Must not block. */
     interface Session {
         void received(FromEngine message);
@@ -166,6 +169,8 @@ public final class EngineProcess {
                 byte[] bytes = new byte[length];
                 in.readFully(bytes);
                 FromEngine message = FromEngine.parseFrom(bytes);
+                if (message.getSession() == NO_SESSION)
+                    endAsUnusable(SqlErrors.of(message.getResponse().getError()));
                 Session session = session(message.getSession());
                 if (session != null) session.received(message);
             }
@@ -181,6 +186,13 @@ public final class EngineProcess {
                                     "the SQL engine's process ended with exit code " + exitCode
                                             + "; the next statement starts a new one"));
         }
+    }
+
+    /** The next statement starts a new process, which may find the cause gone. No statement is to blame, so none moves to another process. */
+    private synchronized void endAsUnusable(SqlFailure why) {
+        LOG.warn("ending a process of the SQL engine: {}", why.getMessage());
+        isShared = false;
+        kill(why);
     }
 
     private synchronized @Nullable Session session(int number) {
