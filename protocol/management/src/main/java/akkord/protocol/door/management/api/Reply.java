@@ -1,6 +1,8 @@
 package akkord.protocol.door.management.api;
 
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -27,16 +29,22 @@ record Reply(int status, @Nullable JsonNode body, @Nullable String location) {
     /** @param count gets the size of each piece of the body before it is kept, and may refuse it */
     FullHttpResponse response(LongConsumer count) throws IOException {
         ByteString.Output bytes = ByteString.newOutput();
-        if (body != null)
-            Json.MAPPER.writeValue(
-                    new FilterOutputStream(bytes) {
-                        @Override
-                        public void write(byte[] piece, int offset, int length) {
-                            count.accept(length);
-                            bytes.write(piece, offset, length);
-                        }
-                    },
-                    body);
+        try {
+            if (body != null)
+                Json.MAPPER.writeValue(
+                        new FilterOutputStream(bytes) {
+                            @Override
+                            public void write(byte[] piece, int offset, int length) {
+                                count.accept(length);
+                                bytes.write(piece, offset, length);
+                            }
+                        },
+                        body);
+        } catch (JsonMappingException wrapped) {
+            // Jackson wraps a refusal of the bytes, or of a row that is built while the list is written.
+            Throwables.throwIfUnchecked(Throwables.getRootCause(wrapped));
+            throw wrapped;
+        }
         FullHttpResponse response = response(status, bytes.toByteString());
         if (location != null) response.headers().set("Location", location);
         return response;
