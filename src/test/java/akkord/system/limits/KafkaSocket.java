@@ -2,6 +2,7 @@ package akkord.system.limits;
 
 import akkord.system.amqp.Rabbit;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
@@ -44,6 +47,23 @@ final class KafkaSocket implements AutoCloseable {
         while (responses.size() < requests.size())
             responses.add(AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header));
         return responses;
+    }
+
+    /** Sends a request that may be senseless. Returns false if the node ends the connection instead of answering. */
+    boolean isAnswered(ApiKeys key, short version, Struct body) throws IOException {
+        RequestHeader header = new RequestHeader(key, version, "careless", 1);
+        ByteBuffer bytes = ByteBuffer.allocate(4 + header.size() + body.sizeOf());
+        bytes.putInt(bytes.capacity() - 4)
+                .put(MessageUtil.toByteBufferAccessor(header.data(), header.headerVersion())
+                        .buffer());
+        body.writeTo(bytes);
+        socket.getOutputStream().write(bytes.array());
+        try {
+            in.skipNBytes(in.readInt());
+            return true;
+        } catch (EOFException closed) {
+            return false;
+        }
     }
 
     @Override

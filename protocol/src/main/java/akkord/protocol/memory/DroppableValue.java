@@ -83,7 +83,7 @@ public final class DroppableValue<T> {
     private MemoryAccount open() {
         drop();
         long number = ++accounts;
-        memory = budget.open(
+        memory = budget.openDroppable(
                 Pool.QUEUE_MESSAGES,
                 () -> eventLoop.execute(() -> {
                     if (number == accounts) drop();

@@ -31,10 +31,10 @@ public final class MemoryAccount implements AutoCloseable {
 
     record Waiter(long bytes, CompletableFuture<Long> granted) {}
 
-    MemoryAccount(MemoryBudget budget, Pool pool, Runnable onEvicted) {
+    MemoryAccount(MemoryBudget budget, Pool pool, boolean isDroppable, Runnable onEvicted) {
         this.budget = budget;
         this.ledger = budget.ledger;
-        this.holder = new MemoryLedger.Holder<>(this, pool);
+        this.holder = new MemoryLedger.Holder<>(this, pool, isDroppable);
         this.pool = pool;
         this.onEvicted = onEvicted;
     }

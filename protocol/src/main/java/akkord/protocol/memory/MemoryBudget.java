@@ -49,7 +49,16 @@ public final class MemoryBudget implements Extension {
 
     /** @param onEvicted disconnects the stalled client and drops what the account counted; must not block */
     public MemoryAccount open(Pool pool, Runnable onEvicted) {
-        return new MemoryAccount(this, pool, onEvicted);
+        return new MemoryAccount(this, pool, false, onEvicted);
+    }
+
+    /**
+     * An account for stored data that waits for a client's socket. Others need not wait until that client counts as stalled.
+     *
+     * @param onEvicted drops the data, which is read again when the client reads; must not block
+     */
+    public MemoryAccount openDroppable(Pool pool, Runnable onEvicted) {
+        return new MemoryAccount(this, pool, true, onEvicted);
     }
 
     public MemoryLimits limits() {

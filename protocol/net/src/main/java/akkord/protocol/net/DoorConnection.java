@@ -146,6 +146,11 @@ public final class DoorConnection {
         return port.memory().hasRoom(unsentPool());
     }
 
+    /** Whether half of the budget for unsent frames is free, so that a large message need not be {@link #paced}. */
+    public boolean hasPlentyOfUnsentRoom() {
+        return port.memory().hasPlenty(unsentPool());
+    }
+
     /** Returns the writer of large messages. The first call needs an open channel. */
     public PacedWrites paced() {
         if (paced == null) {

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     the others leave is passed over.
  * <li>Memory that already exists, such as a response, is {@linkplain #add added} without waiting, and delays later
  *     admissions.
- * <li>While requests wait or are refused, holders whose clients have stalled are evicted, the largest first.
+ * <li>While requests wait or are refused, holders whose clients have stalled are evicted, the largest first. A droppable holder
+ *     loses only data that can be read again, and so counts as stalled much sooner.
  * </ul>
  *
  * @param <T> identifies a holder to the caller
@@ -34,6 +35,9 @@ public final class MemoryLedger<T> {
 
     /** Evicting a smaller holder is not worth a client's connection, unless it is in the pool that is short. */
     private static final long EVICTED_BYTES_MIN = 64 << 10;
+
+    /** A droppable holder is stalled when its client is so far behind. A client that reads has taken a good part of a message by then. */
+    private static final long DROPPED_AFTER_NANOS = 250_000_000;
 
     private static final long SMALL_SESSION_BYTES_MAX = 64 << 10;
 
@@ -51,6 +55,7 @@ public final class MemoryLedger<T> {
     public static final class Holder<T> {
         private final T owner;
         private final Pool pool;
+        private final boolean isDroppable;
         private long bytes;
         private boolean isWaiting;
         private long wantedBytes;
@@ -67,6 +72,12 @@ public final class MemoryLedger<T> {
         private long surplusBytes;
 
         public Holder(T owner, Pool pool) {
+            this(owner, pool, false);
+        }
+
+        /** @param isDroppable whether an eviction only drops data that can be read again, and leaves the client connected */
+        public Holder(T owner, Pool pool, boolean isDroppable) {
+            this.isDroppable = isDroppable;
             this.owner = owner;
             this.pool = pool;
         }
@@ -249,7 +260,7 @@ public final class MemoryLedger<T> {
         long capacity = capacity(pool.area());
         boolean isAreaFull = held(pool.area()) + shortBytes > forLarge(capacity);
         List<Holder<T>> stalled = awaitingClients.stream()
-                .filter(holder -> lagNanos(holder, nowNanos) >= limits.stalledAfterNanos())
+                .filter(holder -> lagNanos(holder, nowNanos) >= stalledAfterNanos(holder))
                 .filter(holder -> holder.pool == pool
                         ? holder.bytes > 0
                         : isAreaFull && holder.pool.area() == pool.area() && holder.bytes >= EVICTED_BYTES_MIN)
@@ -262,6 +273,12 @@ public final class MemoryLedger<T> {
             victims.add(holder);
             toFree -= holder.bytes;
         }
+    }
+
+    private long stalledAfterNanos(Holder<T> holder) {
+        return holder.isDroppable
+                ? Math.min(DROPPED_AFTER_NANOS, limits.stalledAfterNanos())
+                : limits.stalledAfterNanos();
     }
 
     /** How much a large request could get now without the guaranteed share. */

@@ -55,6 +55,20 @@ class MemoryLedgerTest {
     }
 
     @Test
+    void dataThatCanBeReadAgainIsDroppedLongBeforeAClientIsDisconnected() {
+        Holder<String> droppable = new Holder<>("droppable", Pool.IN_FLIGHT, true);
+        ledger.add(droppable, 10 * MIB);
+        ledger.awaitClient(droppable, 0);
+        ledger.awaitClient(holding("would be disconnected", Pool.IN_FLIGHT, 45 * MIB), 0);
+        assertThat(ledger.evictions(SECOND)).isEmpty();
+
+        request("waiter", 10 * MIB);
+
+        assertThat(ledger.evictions(SECOND / 10)).isEmpty();
+        assertThat(ledger.evictions(SECOND / 2)).containsExactly("droppable");
+    }
+
+    @Test
     void stalledClientsAreEvictedOnlyWhileOthersNeedMemoryAndTheLargestFirst() {
         ledger.awaitClient(holding("smaller", Pool.IN_FLIGHT, 10 * MIB), 0);
         ledger.awaitClient(holding("larger", Pool.IN_FLIGHT, 20 * MIB), 0);

@@ -133,19 +133,27 @@ public final class SharedReader {
                 onReady);
     }
 
-    /** Subscribes a client to all records of an existing topic, under its rights and quota. */
-    public CompletionStage<Subscriber> stream(Login login, String topic, StreamStart start, Runnable onReady) {
-        Key key = new Key(topic, FilterSyntax.AMQP);
+    /** Subscribes a client to the records of an existing topic whose keys match the filter, under its rights and quota. */
+    public CompletionStage<Subscriber> stream(
+            Login login, String topic, FilterSyntax syntax, String filter, StreamStart start, Runnable onReady) {
+        Key key = new Key(topic, syntax);
         return completedFuture(key).thenCompose(same -> {
             Predicate<SharedRecord> isVisible = authorize(login, key);
-            return positionAt(topic, start).thenApply(position -> resume(login, key, position, isVisible, onReady));
+            return positionAt(topic, start)
+                    .thenApply(position -> resume(login, key, filter, position, isVisible, onReady));
         });
     }
 
     /** As {@link #stream}, from a position. Throws if the client lacks the right, or the node the memory. */
-    public Subscriber resume(Login login, String topic, Map<TopicIdPartition, EpochOffset> position, Runnable onReady) {
-        Key key = new Key(topic, FilterSyntax.AMQP);
-        return resume(login, key, position, authorize(login, key), onReady);
+    public Subscriber resume(
+            Login login,
+            String topic,
+            FilterSyntax syntax,
+            String filter,
+            Map<TopicIdPartition, EpochOffset> position,
+            Runnable onReady) {
+        Key key = new Key(topic, syntax);
+        return resume(login, key, filter, position, authorize(login, key), onReady);
     }
 
     /** Looks up a start in all partitions, and waits a while for those without a leader. Fails if no further reader fits. */
@@ -210,6 +218,7 @@ public final class SharedReader {
     private Subscriber resume(
             Login login,
             Key key,
+            String filter,
             Map<TopicIdPartition, EpochOffset> position,
             Predicate<SharedRecord> isVisible,
             Runnable onReady) {
@@ -220,10 +229,7 @@ public final class SharedReader {
             release(key);
         });
         FanOut fanOut = acquire(key);
-        return new Subscriber(
-                fanOut,
-                fanOut.call(rules -> rules.resume(position, List.of(key.syntax().many()), onReady)),
-                access);
+        return new Subscriber(fanOut, fanOut.call(rules -> rules.resume(position, List.of(filter), onReady)), access);
     }
 
     private static Subscriber open(FanOut fanOut, String filter, TopicAccess access, Runnable onReady) {

@@ -27,6 +27,9 @@ public final class Subscriber implements AutoCloseable {
             "the subscriber is behind in too many partitions for this node's memory:"
                     + " read faster, use another node, or raise AKKORD_HEAP");
 
+    /** A poll returns after so many records that the client may not see, so that its event loop serves others in between. */
+    private static final int HIDDEN_PER_POLL_MAX = 100;
+
     private final FanOut fanOut;
     private final Inbox inbox;
     private final @Nullable TopicAccess access;
@@ -101,11 +104,13 @@ public final class Subscriber implements AutoCloseable {
 
     private @Nullable Match next() {
         if (access != null && access.isThrottled()) return null;
-        while (true) {
+        for (int hidden = 0; hidden < HIDDEN_PER_POLL_MAX; hidden++) {
             if (inbox.isDrained()) return null;
             Match match = fanOut.<@Nullable Match>call(rules -> rules.pollAndRest(inbox));
             if (access == null || match == null || access.admit(match.record())) return match;
         }
+        Objects.requireNonNull(access).pollAgain();
+        return null;
     }
 
     /** Drops the records that {@link #poll} would give now. */

@@ -61,6 +61,11 @@ final class TopicAccess {
         system.scheduler().scheduleOnce(Duration.ofNanos(pauseNanos), this::resume, system.executionContext());
     }
 
+    /** Has the door poll again in a later task. */
+    void pollAgain() {
+        onReady.run();
+    }
+
     void close() {
         if (!isClosed) onClosed.run();
         isClosed = true;

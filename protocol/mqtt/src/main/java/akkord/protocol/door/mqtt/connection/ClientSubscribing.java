@@ -234,7 +234,9 @@ final class ClientSubscribing implements Subscribing {
 
     @Override
     public @Nullable Match poll() {
-        return subscriber == null ? null : subscriber.poll();
+        Match match = subscriber == null ? null : subscriber.poll();
+        if (match != null) loop.payloads().note(match.record());
+        return match;
     }
 
     @Override
@@ -324,7 +326,7 @@ final class ClientSubscribing implements Subscribing {
             queues = broker.services().ownClient().queues();
             members = new LinkedHashMap<>();
         }
-        ShareMember member = new ShareMember(loop, queues, filter, prefetch, retryMillis());
+        ShareMember member = new ShareMember(broker.metadata(), loop, queues, filter, prefetch, retryMillis());
         members.put(filter, member);
         member.join();
     }

@@ -17,6 +17,9 @@ interface ConnectionLoop extends Executor {
     /** Runs the task now. A bug in it ends the connection. Event loop only. */
     void run(Runnable task);
 
+    /** Takes the places of the large messages that the session is about to get. */
+    PacedPayloads payloads();
+
     /** Disconnects a client whose subscriptions are behind in too many partitions. Any thread. */
     void endAsTooSlow();
 }

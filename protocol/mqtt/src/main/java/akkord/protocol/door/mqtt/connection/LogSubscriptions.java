@@ -19,6 +19,7 @@ import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.fanout.Subscriber;
+import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.queue.StreamStart;
 import akkord.protocol.time.Stages;
@@ -41,7 +42,11 @@ final class LogSubscriptions {
     /** Each subscription may have the node read a further topic. */
     private static final int SUBSCRIPTIONS_MAX = 100;
 
+    /** After all subscriptions together have skipped so many records, the event loop serves its other connections first. */
     private static final int SKIPPED_PER_TURN_MAX = 1000;
+
+    /** MQTT's syntax, in which wildcards also match a key that begins with {@code $}: it is never the first level of a message's topic. */
+    private static final FilterSyntax KEYS = new FilterSyntax('/', "+", "#", false);
 
     /** @param prefix the filter's first two levels, with which its messages' topics begin */
     private record LogFilter(
@@ -58,6 +63,11 @@ final class LogSubscriptions {
                     at < 0 ? level : level.substring(0, at),
                     at < 0 ? null : level.substring(at + 1));
         }
+
+        /** The shared reader matches this for all subscribers at once, and not on their event loops. */
+        String keyFilter() {
+            return text.equals(prefix) ? KEYS.many() : text.substring(prefix.length() + 1);
+        }
     }
 
     private record Reader(LogFilter filter, Subscriber subscriber, Set<Origin> unacknowledged) {}
@@ -73,6 +83,7 @@ final class LogSubscriptions {
     private final Map<String, Subscriber> prepared = new HashMap<>();
     private final Map<String, Reason> refusals = new HashMap<>();
 
+    private int skipped;
     private boolean isClosed;
 
     LogSubscriptions(Broker broker, ClientAccess access, ConnectionLoop loop) {
@@ -127,7 +138,12 @@ final class LogSubscriptions {
             throw new RefusedException(
                     ErrorCode.INVALID_TOPIC_EXCEPTION, "topic " + filter.topic + " is the cluster's own");
         return broker.services().sharedReader().stream(
-                broker.services().ownClient().login(), filter.topic, StreamStart.of(filter.start), loop::wake);
+                broker.services().ownClient().login(),
+                filter.topic,
+                KEYS,
+                filter.keyFilter(),
+                StreamStart.of(filter.start),
+                loop::wake);
     }
 
     @Nullable
@@ -151,7 +167,13 @@ final class LogSubscriptions {
         LogFilter filter = LogFilter.of(text);
         Subscriber subscriber = broker.services()
                 .sharedReader()
-                .resume(broker.services().ownClient().login(), filter.topic, position, loop::wake);
+                .resume(
+                        broker.services().ownClient().login(),
+                        filter.topic,
+                        KEYS,
+                        filter.keyFilter(),
+                        position,
+                        loop::wake);
         readers.put(text, new Reader(filter, subscriber, new HashSet<>()));
     }
 
@@ -170,9 +192,10 @@ final class LogSubscriptions {
 
     @Nullable
     SharedDelivery poll() {
+        if (isTurnOver()) return null;
         for (Reader reader : List.copyOf(readers.values())) {
             SharedDelivery next = access.mayRead(reader.filter.topic) ? poll(reader) : null;
-            if (next == null) continue;
+            if (next == null && !isTurnOver()) continue;
             readers.put(reader.filter.text, readers.remove(reader.filter.text));
             return next;
         }
@@ -180,7 +203,7 @@ final class LogSubscriptions {
     }
 
     private @Nullable SharedDelivery poll(Reader reader) {
-        for (int skipped = 0; skipped < SKIPPED_PER_TURN_MAX; skipped++) {
+        for (; !isTurnOver(); skipped++) {
             Match match = reader.subscriber.poll();
             if (match == null) return null;
             LogRecord record = match.record().record();
@@ -188,6 +211,7 @@ final class LogSubscriptions {
             if (name == null) continue;
             Origin sent = new Origin(match.record().partition(), record.offset(), record.leaderEpoch());
             reader.unacknowledged.add(sent);
+            loop.payloads().note(match.record());
             LogRecord placed = record.withHeader(MessageHeaders.of(
                             "mqtt-user-akkord-partition",
                             Integer.toString(sent.partition().partition())))
@@ -199,8 +223,15 @@ final class LogSubscriptions {
                     false,
                     () -> reader.unacknowledged.remove(sent));
         }
-        loop.after(0, loop::wake);
+        loop.after(0, () -> {
+            skipped = 0;
+            loop.wake();
+        });
         return null;
+    }
+
+    private boolean isTurnOver() {
+        return skipped == SKIPPED_PER_TURN_MAX;
     }
 
     /** Returns the message's MQTT topic, or null if the client does not get it. The key is empty unless it is a valid topic. */

@@ -110,7 +110,7 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter
         this.broker = broker;
         this.connection = connection;
         reader = new PacketReader(broker.settings().session().packets());
-        output = new Output(connection, this);
+        output = new Output(connection, this, new PacedPayloads(broker, connection));
     }
 
     public static void serve(Broker broker, DoorConnection connection) {
@@ -172,6 +172,11 @@ public final class MqttConnection extends ChannelInboundHandlerAdapter
     @Override
     public void after(long delayMillis, Runnable task) {
         connection.channel().eventLoop().schedule(() -> run(task), delayMillis, MILLISECONDS);
+    }
+
+    @Override
+    public PacedPayloads payloads() {
+        return output.payloads();
     }
 
     @Override

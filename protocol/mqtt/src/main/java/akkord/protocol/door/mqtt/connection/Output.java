@@ -5,6 +5,7 @@ import akkord.protocol.door.mqtt.packet.PacketWriter;
 import akkord.protocol.door.mqtt.packet.ServerPacket;
 import akkord.protocol.door.mqtt.packet.Version;
 import akkord.protocol.net.DoorConnection;
+import akkord.protocol.net.PacedWrites;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +27,14 @@ final class Output implements Runnable {
     private final DoorConnection connection;
     private final Channel channel;
     private final ConnectionLoop loop;
+    private final PacedPayloads payloads;
     private Turn turn = Turn.NONE;
     private PacketWriter writer = BEFORE_CONNECT;
     private @Nullable ByteBuf gathered;
     private boolean isFlushDue;
 
-    Output(DoorConnection connection, ConnectionLoop loop) {
+    Output(DoorConnection connection, ConnectionLoop loop, PacedPayloads payloads) {
+        this.payloads = payloads;
         this.loop = loop;
         this.connection = connection;
         channel = connection.channel();
@@ -68,10 +71,27 @@ final class Output implements Runnable {
         ByteBuf out = gathered == null ? channel.alloc().ioBuffer() : gathered;
         gathered = out;
         int before = out.writerIndex();
+        if (packet instanceof ServerPacket.Publish publish) {
+            PacedWrites.Source source = payloads.source(publish.message().payload());
+            if (source != null) return sendInPieces(publish, source, out);
+        }
         writer.write(packet, System.currentTimeMillis(), out);
         int bytes = out.writerIndex() - before;
         if (out.readableBytes() >= GATHERED_BYTES_MAX) flush();
         return bytes;
+    }
+
+    private int sendInPieces(ServerPacket.Publish packet, PacedWrites.Source payload, ByteBuf out) {
+        writer.writeHead(packet, System.currentTimeMillis(), out);
+        gathered = null;
+        channel.write(out);
+        connection.paced().write(payload, 0, packet.message().payload().size());
+        channel.flush();
+        return (int) writer.size(packet);
+    }
+
+    PacedPayloads payloads() {
+        return payloads;
     }
 
     /** Call after each task that may have sent packets. The tasks that it has queued run first, so their packets share the write. */

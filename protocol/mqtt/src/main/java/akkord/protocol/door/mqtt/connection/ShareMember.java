@@ -1,8 +1,11 @@
 package akkord.protocol.door.mqtt.connection;
 
+import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.door.mqtt.cluster.ShareQueues;
 import akkord.protocol.door.mqtt.session.Subscribing.SharedDelivery;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.queue.Outcome;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryBuffer;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -17,6 +20,7 @@ final class ShareMember {
 
     private static final int BACKOFF_FACTOR_MAX = 16;
 
+    private final MetadataCache metadata;
     private final ConnectionLoop loop;
     private final Queues queues;
     private final String filter;
@@ -29,7 +33,9 @@ final class ShareMember {
     private int unacknowledged;
     private boolean isLeaving;
 
-    ShareMember(ConnectionLoop loop, Queues queues, String filter, int prefetch, long retryMillis) {
+    ShareMember(
+            MetadataCache metadata, ConnectionLoop loop, Queues queues, String filter, int prefetch, long retryMillis) {
+        this.metadata = metadata;
         this.loop = loop;
         this.queues = queues;
         this.filter = filter;
@@ -63,7 +69,14 @@ final class ShareMember {
         if (next == null) return null;
         unacknowledged++;
         long id = next.id();
+        if (PacedPayloads.isLarge(next.message().body())) notePlace(next);
         return new SharedDelivery(filter, ShareQueues.message(next.message()), false, () -> acknowledge(from, id));
+    }
+
+    /** A durable queue is a topic of one partition, and the id of a message is its offset there. */
+    private void notePlace(QueueDelivery delivery) {
+        metadata.image().topic(QueueName.topic(ShareQueues.name(filter))).ifPresent(topic -> loop.payloads()
+                .note(delivery.message().body(), new TopicIdPartition(topic.id(), 0), delivery.id()));
     }
 
     /** Takes no more messages. Those that were sent stay held until the client acknowledges them or its connection ends. */

@@ -55,9 +55,20 @@ public record PacketWriter(Version version, ClientLimits limits) {
     }
 
     private void publish(Publish packet, long nowMillis, ByteBuf out) {
+        head(packet, nowMillis, 0, out);
+        out.writeBytes(packet.message().payload().asReadOnlyByteBuffer());
+    }
+
+    /** Writes all of the packet but its payload, which must follow. */
+    public void writeHead(Publish packet, long nowMillis, ByteBuf out) {
+        head(packet, nowMillis, packet.message().payload().size(), out);
+    }
+
+    /** @param laterBytes the part of the packet for which the buffer needs no room */
+    private void head(Publish packet, long nowMillis, int laterBytes, ByteBuf out) {
         int propertiesLength = propertiesLength(packet);
         int length = remainingLength(packet, propertiesLength);
-        out.ensureWritable(1 + Fields.VARIABLE_BYTES_MAX + length);
+        out.ensureWritable(1 + Fields.VARIABLE_BYTES_MAX + length - laterBytes);
         out.writeByte(PacketType.PUBLISH.firstByte()
                 | (packet.dup() ? 8 : 0)
                 | packet.qos() << 1
@@ -67,7 +78,6 @@ public record PacketWriter(Version version, ClientLimits limits) {
         if (packet.qos() > 0) out.writeShort(packet.packetId());
         if (isV5()) variable(propertiesLength, out);
         if (propertiesLength > 0) properties(packet, nowMillis, out);
-        out.writeBytes(packet.message().payload().asReadOnlyByteBuffer());
     }
 
     private int remainingLength(Publish packet, int propertiesLength) {

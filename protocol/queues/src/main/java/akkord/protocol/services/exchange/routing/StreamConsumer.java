@@ -16,6 +16,7 @@ import akkord.protocol.queue.UserIds;
 import akkord.protocol.queue.field.MessageFields;
 import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.fanout.Subscriber;
+import akkord.protocol.services.fanout.core.FilterSyntax;
 import akkord.protocol.services.fanout.core.Match;
 import akkord.protocol.services.queue.DeliveryListener;
 import akkord.protocol.services.queue.QueueDelivery;
@@ -31,9 +32,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -59,12 +62,18 @@ final class StreamConsumer implements Subscription {
     private final DeliveryListener listener;
     private final Consumer<StreamConsumer> onClosed;
     private final Executor serial;
-    private final MemoryAccount memory;
     private final Map<Long, Place> held = new HashMap<>();
 
     /** The messages to read again, by id. */
     private final NavigableMap<Long, Place> returned = new TreeMap<>();
 
+    /** The held messages that the door has dropped to free memory. They are read again before any other. */
+    private final NavigableSet<Long> dropped = new TreeSet<>();
+
+    /** Counts the last delivery until the door has written it. */
+    private @Nullable MemoryAccount memory;
+
+    private long deliveries;
     private @Nullable Subscriber subscriber;
     private int prefetch;
     private long lastId;
@@ -88,12 +97,16 @@ final class StreamConsumer implements Subscription {
         this.listener = listener;
         this.onClosed = onClosed;
         serial = MoreExecutors.newSequentialExecutor(context.executor());
-        memory = context.memory().open(Pool.QUEUE_MESSAGES, () -> cancel(MemoryAccount.refusal()));
     }
 
     CompletionStage<StreamConsumer> start(StreamStart start) {
         return context.node().get().sharedReader().stream(
-                        context.ownClient().get().login(), topic.name(), start, () -> serial.execute(this::deliver))
+                        context.ownClient().get().login(),
+                        topic.name(),
+                        FilterSyntax.AMQP,
+                        FilterSyntax.AMQP.many(),
+                        start,
+                        () -> serial.execute(this::deliver))
                 .whenCompleteAsync(
                         (opened, failure) -> {
                             subscriber = opened;
@@ -168,36 +181,64 @@ final class StreamConsumer implements Subscription {
     private void deliver() {
         isWoken = isDelivering;
         int room = Math.min(prefetch, HELD_MAX) - held.size();
-        if (isDelivering || isClosed || subscriber == null || room <= 0) return;
+        dropped.retainAll(held.keySet());
+        if (isDelivering || isClosed || subscriber == null || (room <= 0 && dropped.isEmpty())) return;
         isDelivering = true;
-        CompletableFuture<List<QueueDelivery>> taken = take(room);
-        CompletionStage<CompletionStage<?>> handed = taken.thenCompose(this::handOver);
+        CompletionStage<CompletionStage<Boolean>> handed =
+                (dropped.isEmpty() ? take(room) : readDropped()).thenComposeAsync(this::handOver, serial);
         handedOver = handed;
-        handed.thenCompose(written -> written.thenApply(done -> taken.join().isEmpty()))
+        handed.thenCompose(written -> written)
                 .whenCompleteAsync(
                         (wasEmpty, failure) -> {
                             isDelivering = false;
                             if (failure != null) cancel(Stages.cause(failure));
-                            else if (!wasEmpty || isWoken) deliver();
+                            else if (!wasEmpty || isWoken || !dropped.isEmpty()) deliver();
                         },
                         serial);
     }
 
-    /** The inner stage completes when the door has written the messages. */
-    private CompletionStage<CompletionStage<?>> handOver(List<QueueDelivery> messages) {
-        if (messages.isEmpty()) return completedFuture(completedFuture(null));
+    /** The inner stage completes when the door has written the messages, and tells whether there were none. It does not keep them alive. */
+    private CompletionStage<CompletionStage<Boolean>> handOver(List<QueueDelivery> messages) {
+        if (messages.isEmpty() || isClosed) return completedFuture(completedFuture(true));
         long bytes = messages.stream()
                 .mapToLong(each -> each.message().record().heapBytes())
                 .sum();
-        return memory.reserve(bytes)
+        long number = ++deliveries;
+        MemoryAccount account =
+                context.memory().openDroppable(Pool.QUEUE_MESSAGES, () -> serial.execute(() -> takeBack(number)));
+        memory = account;
+        return account.reserve(bytes)
                 .thenApplyAsync(
                         reserved -> {
-                            if (isClosed) return completedFuture(null);
-                            memory.awaitClient();
-                            return listener.deliver(this, messages).thenRun(() -> {
-                                memory.clientTransferred(bytes);
-                                memory.set(0);
+                            if (isClosed) return completedFuture(true);
+                            account.awaitClient();
+                            return listener.deliver(this, messages).thenApply(written -> {
+                                account.close();
+                                return false;
                             });
+                        },
+                        serial);
+    }
+
+    /** Frees the memory of a delivery whose client does not read, unless it has been written meanwhile. */
+    private void takeBack(long delivery) {
+        if (delivery != deliveries || !isDelivering || isClosed) return;
+        if (!listener.takeBack(ids -> serial.execute(() -> dropped.addAll(ids)))) cancel(MemoryAccount.refusal());
+    }
+
+    /** The door may have written a part of a dropped message, so a deleted record ends the consumer. */
+    private CompletionStage<List<QueueDelivery>> readDropped() {
+        long id = Objects.requireNonNull(dropped.pollFirst());
+        Place place = Objects.requireNonNull(held.get(id));
+        return subscriber()
+                .read(place.partition, place.at)
+                .thenApplyAsync(
+                        record -> {
+                            if (record == null)
+                                throw new RefusedException(
+                                        ErrorCode.OFFSET_NOT_AVAILABLE,
+                                        "a held message was deleted from topic " + topic.name());
+                            return held.containsKey(id) ? List.of(hold(id, place, record)) : List.of();
                         },
                         serial);
     }
@@ -260,7 +301,7 @@ final class StreamConsumer implements Subscription {
     private void end() {
         isClosed = true;
         if (subscriber != null) subscriber.close();
-        memory.close();
+        if (memory != null) memory.close();
         onClosed.accept(this);
     }
 

@@ -319,7 +319,8 @@ final class ConsumerActor extends AbstractBehavior<ConsumerActor.Message> {
         List<Offer> wanted = isAgain ? List.copyOf(dropped) : core.beginRead(SteadyTime.millis());
         if (wanted.isEmpty()) return;
         long number = ++reads;
-        MemoryAccount memory = context.memory().open(Pool.QUEUE_MESSAGES, () -> self.tell(new Evicted(number)));
+        MemoryAccount memory =
+                context.memory().openDroppable(Pool.QUEUE_MESSAGES, () -> self.tell(new Evicted(number)));
         delivering = memory;
         reader.read(queue, wanted, leaderEpoch, memory)
                 .whenComplete((read, failure) -> self.tell(new ReadEnded(read, isAgain, memory)));

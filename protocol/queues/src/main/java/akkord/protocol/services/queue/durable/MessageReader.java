@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a queue's messages: from the cache, or else from this node's replica, or else from the leader. Any thread. */
@@ -78,19 +79,32 @@ final class MessageReader {
     }
 
     /**
-     * Waits for memory, and reads about one batch's bytes, which the account then counts.
+     * Waits for memory, and reads about one batch's bytes, which the account then counts. If a large message does not fit, it is read again
+     * once there is room for it, so that it never takes the part of the pool that is kept for small reads.
      *
      * @param wanted one offer for each message
      * @param grantEpoch of a leader whose log has these messages, or {@link #UNKNOWN_EPOCH}
      */
     CompletionStage<Read> read(StoredQueue queue, List<Offer> wanted, int grantEpoch, MemoryAccount memory) {
+        Supplier<CompletionStage<Read>> reading =
+                () -> readOn(queue, wanted, grantEpoch, new Read(0, new HashMap<>(), 0));
         return memory.reserve(context.settings().batchBytes())
-                .thenCompose(reserved -> readOn(queue, wanted, grantEpoch, new Read(0, new HashMap<>(), 0))
-                        .thenApply(read -> {
-                            if (read.bytes <= reserved) memory.set(read.bytes);
-                            else if (!memory.addUnlessOverdrawn(read.bytes - reserved)) throw MemoryAccount.refusal();
-                            return read;
-                        }));
+                .thenCompose(reserved -> reading.get().thenCompose(read -> {
+                    if (read.bytes > reserved && !memory.tryReserve(read.bytes - reserved))
+                        return readWhenRoom(reading, read.bytes, memory);
+                    memory.set(read.bytes);
+                    return CompletableFuture.completedFuture(read);
+                }));
+    }
+
+    private static CompletionStage<Read> readWhenRoom(
+            Supplier<CompletionStage<Read>> reading, long bytes, MemoryAccount memory) {
+        memory.set(0);
+        return memory.reserve(bytes).thenCompose(reserved -> reading.get().thenApply(read -> {
+            if (read.bytes <= reserved) memory.set(read.bytes);
+            else if (!memory.addUnlessOverdrawn(read.bytes - reserved)) throw MemoryAccount.refusal();
+            return read;
+        }));
     }
 
     /** As {@link #read}, for a caller that passes the messages on at once. */

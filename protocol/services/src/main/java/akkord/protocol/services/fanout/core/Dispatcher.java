@@ -49,6 +49,9 @@ public final class Dispatcher {
 
     private static final int MATCH_BYTES = 32;
 
+    /** A scan ends after about so many matches, because it holds the lock that subscribers poll under, and each match takes memory. */
+    private static final int SCAN_MATCHES_MAX = 20_000;
+
     /** Each polled record raises a lowered {@link Inbox#bytesMax} by this much. */
     private static final int LIMIT_STEP_BYTES = 16;
 
@@ -636,7 +639,7 @@ public final class Dispatcher {
         return partition;
     }
 
-    /** Hands a range of the log to the inboxes that wait inside it. */
+    /** Hands a range of the log to the inboxes that wait inside it. With many matches it stops early, and they wait for the next scan. */
     private void serve(Partition partition, long from, List<LogRecord> records, long next) {
         if (partition.waiting.isEmpty()) return;
         List<Inbox> served = takeWaiting(partition.waiting.subMap(from, true, next, true));
@@ -644,20 +647,30 @@ public final class Dispatcher {
         for (Inbox inbox : served)
             for (Registration each : inbox.registrations.values()) theirs.add(each.filter(), each);
         Map<Inbox, Long> fullAt = new LinkedHashMap<>();
+        long end = next;
+        int[] matches = {0};
         if (!theirs.isEmpty())
             for (LogRecord record : records) {
                 if (record.offset() >= next) break;
+                if (matches[0] >= SCAN_MATCHES_MAX && record.offset() > from) {
+                    end = record.offset();
+                    break;
+                }
                 String name = naming.apply(partition.topic, record);
                 if (name == null) continue;
                 Offer offer = new Offer(partition.topic, partition.id, name, record);
                 theirs.match(name, registration -> {
                     Inbox inbox = registration.inbox();
+                    matches[0]++;
                     boolean isDue = record.offset() >= Objects.requireNonNull(inbox.offset(partition.id))
                             && !fullAt.containsKey(inbox);
                     if (isDue && !deliver(offer, registration)) fullAt.put(inbox, record.offset());
                 });
             }
-        for (Inbox inbox : served) place(inbox, partition, fullAt.getOrDefault(inbox, next));
+        for (Inbox inbox : served) {
+            long reached = Math.max(end, Objects.requireNonNull(inbox.offset(partition.id)));
+            place(inbox, partition, fullAt.getOrDefault(inbox, reached));
+        }
     }
 
     /** Translates a position into the partition's log. One of a later epoch waits until the node reads from that epoch's leader. */

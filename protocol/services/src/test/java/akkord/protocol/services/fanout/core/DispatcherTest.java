@@ -106,6 +106,26 @@ class DispatcherTest {
     }
 
     @Test
+    void aScanForThousandsOfReadersEndsEarlyAndEachStillGetsItsRecordsOnce() {
+        held = new HeldBytes(1 << 30, 1 << 20);
+        dispatcher = dispatcher();
+        append(10);
+        List<Reader> readers =
+                IntStream.range(0, 10_000).mapToObj(number -> new Reader("#")).toList();
+        for (int number = 0; number < readers.size(); number++)
+            readers.get(number).resumeAt(Map.of(PARTITION, new EpochOffset(number % 10, 0)));
+
+        runScans();
+        readers.get(0).poll(Integer.MAX_VALUE);
+        assertThat(readers.get(0).offsets).containsExactly(0L, 1L);
+
+        catchUp(readers);
+        for (int number = 0; number < readers.size(); number++)
+            assertThat(readers.get(number).offsets)
+                    .isEqualTo(LongStream.range(number % 10, 10).boxed().toList());
+    }
+
+    @Test
     void aReaderFromANodeThatWasAheadGetsNothingTwice() {
         Reader reader = new Reader("#");
         reader.resumeAt(Map.of(PARTITION, new EpochOffset(3L, 0)));

@@ -124,7 +124,12 @@ final class TopicFeed implements Feed {
                                         destination.filter(),
                                         onReady)
                         : context.reader().stream(
-                                client.login(), destination.topic(), StreamStart.of(offset), onReady));
+                                client.login(),
+                                destination.topic(),
+                                FilterSyntax.AMQP,
+                                FilterSyntax.AMQP.many(),
+                                StreamStart.of(offset),
+                                onReady));
     }
 
     private Message begin(Message message, LogRecord record) {
