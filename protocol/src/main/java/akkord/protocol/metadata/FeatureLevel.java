@@ -36,14 +36,6 @@ public final class FeatureLevel {
         return lowest;
     }
 
-    /**
-     * Whether all nodes support the feature. That is enough for a feature that stores nothing, and so cannot prevent a
-     * downgrade.
-     */
-    public static boolean allKnow(Collection<NodeImage> nodes, Feature feature) {
-        return nodes.stream().allMatch(node -> feature.isAllowedAt(node.featureLevelMax()));
-    }
-
     /** Why the cluster of these nodes cannot go to that level now; nothing if it can, or is there. */
     public static Optional<Refusal> upgradeRefusal(Collection<NodeImage> nodes, int wanted) {
         return obstacle(nodes, wanted).map(sentence -> new Refusal(ErrorCode.INVALID_UPDATE_VERSION, sentence));
