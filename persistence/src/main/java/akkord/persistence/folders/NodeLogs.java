@@ -203,6 +203,11 @@ public final class NodeLogs implements LogFolders, AutoCloseable {
         inEachUsable(LogEnvironment::checkpoint);
     }
 
+    /** See {@link LogEnvironment#enableWriteAheadLog}. */
+    public void enableWriteAheadLogs() throws IOException {
+        inEachUsable(LogEnvironment::enableWriteAheadLog);
+    }
+
     private long sizeBytes(TopicPartition partition) {
         PlacedLog log = open.get(partition);
         return log == null ? 0 : log.log().reader().sizeBytes();

@@ -5,10 +5,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how far a log is durable. A failed flush is never retried: the kernel may have dropped the pages, and a second
- * flush would report success. Read by any thread, advanced under the log's lock.
+ * Tracks how far a log is durable: in its own files, or by copies in the {@link WriteAheadLog}. A failed flush is never retried: the
+ * kernel may have dropped the pages, and a second flush would report success. Read by any thread; forced and lowered under the log's lock.
  */
 final class FlushProgress {
 
@@ -16,6 +17,14 @@ final class FlushProgress {
     private final Path folder;
     private final CompletableFuture<IOException> failure = new CompletableFuture<>();
     private volatile long offset;
+
+    /** All records below it are durable in the log's own files. Guarded by the log's lock. */
+    private long offsetInPlace;
+
+    /** The segment and the position at which {@link #offset} lies; null while only a flush in place may advance it. */
+    private @Nullable Segment segment;
+
+    private int position;
 
     /**
      * Whether the folder must be forced. Initially true: the previous process may have died before its new files were
@@ -27,6 +36,7 @@ final class FlushProgress {
         this.force = force;
         this.folder = folder;
         this.offset = offset;
+        this.offsetInPlace = offset;
     }
 
     /** All records below this offset are durable, and so are the directory entries of their files. */
@@ -34,9 +44,32 @@ final class FlushProgress {
         return offset;
     }
 
+    /** The position up to which that segment is durable; -1 if the next flush must be in place. */
+    synchronized int positionIn(Segment active) {
+        return active == segment && !failure.isDone() ? position : -1;
+    }
+
+    /** Makes the next flush one in place. */
+    synchronized void forgetPosition() {
+        segment = null;
+    }
+
+    /** Notes that all of {@code state} is durable. Returns the new {@link #offset()}. */
+    synchronized long reached(LogState state) {
+        if (state.logEndOffset() < offset) return offset;
+        offset = state.logEndOffset();
+        segment = state.active();
+        position = state.activeBytes();
+        return offset;
+    }
+
     /** Completes with the cause when a flush fails. The log then accepts no more writes. */
     CompletionStage<IOException> failure() {
         return failure;
+    }
+
+    void failed(IOException cause) {
+        failure.complete(cause);
     }
 
     void check() throws IOException {
@@ -55,33 +88,34 @@ final class FlushProgress {
     void forceNames() throws IOException {
         try {
             force.folder(folder);
-        } catch (IOException failed) {
-            failure.complete(failed);
-            throw failed;
+        } catch (IOException cause) {
+            failed(cause);
+            throw cause;
         }
     }
 
     /** Call after the log was truncated. */
-    void lowerTo(long logEndOffset) {
+    synchronized void lowerTo(long logEndOffset) {
         offset = Math.min(offset, logEndOffset);
+        offsetInPlace = Math.min(offsetInPlace, logEndOffset);
     }
 
-    /** Forces the part of {@code now} that is not durable yet. Returns the new {@link #offset()}. */
+    /** Forces the part of {@code now} that is not durable in the log's own files yet. Returns the new {@link #offset()}. */
     long force(LogState now) throws IOException {
-        if (offset >= now.logEndOffset() && !namesAreNew) return offset;
+        if (offsetInPlace >= now.logEndOffset() && !namesAreNew) return offset;
         check();
         try {
-            for (int i = now.indexOf(offset); i < now.segments().length; i++) now.segments()[i].force(force);
+            for (int i = now.indexOf(offsetInPlace); i < now.segments().length; i++) now.segments()[i].force(force);
             if (namesAreNew) {
                 // Cleared before forcing, so that a file created meanwhile sets it again.
                 namesAreNew = false;
                 force.folder(folder);
             }
-        } catch (IOException failed) {
-            failure.complete(failed);
-            throw failed;
+        } catch (IOException cause) {
+            failed(cause);
+            throw cause;
         }
-        offset = Math.max(offset, now.logEndOffset());
-        return offset;
+        offsetInPlace = Math.max(offsetInPlace, now.logEndOffset());
+        return reached(now);
     }
 }

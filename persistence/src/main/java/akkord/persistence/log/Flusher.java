@@ -4,21 +4,25 @@ import akkord.persistence.log.file.LogFiles;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Forces logs to disk on one thread (group commit). Each round takes all logs with a pending flush and forces each
- * once; new requests gather meanwhile. Requests for the same log share one entry, so the queue is bounded by the number
+ * Forces logs to disk on one thread (group commit). Each round takes all logs with a pending flush: one flush of the
+ * {@link WriteAheadLog} serves those with small appends, and the others are forced in place. New requests gather meanwhile.
+ * Requests for the same log share one entry, so the queue is bounded by the number
  * of open logs and never rejects a request.
  */
 final class Flusher implements AutoCloseable {
 
     private final Map<OpenLog, CompletableFuture<Long>> waiting = new LinkedHashMap<>();
+    private final WriteAheadLog writeAhead;
     private final Thread thread;
     private boolean closed;
 
-    Flusher() {
+    Flusher(WriteAheadLog writeAhead) {
+        this.writeAhead = writeAhead;
         this.thread = new Thread(this::run, "akkord-flusher");
         thread.setDaemon(true);
         thread.start();
@@ -49,8 +53,11 @@ final class Flusher implements AutoCloseable {
     }
 
     private void run() {
-        for (Map<OpenLog, CompletableFuture<Long>> round = take(); !round.isEmpty(); round = take())
+        for (Map<OpenLog, CompletableFuture<Long>> round = take(); !round.isEmpty(); round = take()) {
+            for (OpenLog log : writeAhead.flush(round.keySet()))
+                Objects.requireNonNull(round.remove(log)).complete(log.flushed.offset());
             round.forEach(Flusher::force);
+        }
     }
 
     /**

@@ -72,7 +72,7 @@ final class LogAppender {
         synchronized (log) {
             try {
                 // A checkpoint may have covered that part meanwhile.
-                log.lowerRecoveryPoint(before);
+                log.beforeTruncation(before);
                 log.flushed.named();
                 Truncation.run(log.state(), before);
                 log.publish(before);

@@ -104,6 +104,11 @@ public final class LogEnvironment implements AutoCloseable {
         return resources;
     }
 
+    /** From now on small appends are flushed through a write-ahead log, which earlier releases would not replay. */
+    public void enableWriteAheadLog() throws IOException {
+        resources.writeAhead().enable();
+    }
+
     // Opening
 
     /**
@@ -269,6 +274,8 @@ public final class LogEnvironment implements AutoCloseable {
     /** Forces every log that has new records, and stores the recovery points. */
     public void checkpoint() throws IOException {
         forEachOpen(PartitionLog::checkpoint);
+        // Shortens the replay after a crash.
+        resources.writeAhead().drain();
         resources.deletedLogs().forget();
     }
 

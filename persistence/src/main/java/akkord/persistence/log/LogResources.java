@@ -19,6 +19,7 @@ record LogResources(
         Path folder,
         LogBounds bounds,
         FileCache files,
+        WriteAheadLog writeAhead,
         Flusher flusher,
         RecoveryPoints recoveryPoints,
         HighWatermarks highWatermarks,
@@ -29,10 +30,11 @@ record LogResources(
         Force force,
         PageCache pageCache) {
 
-    /** Reads the checkpoints in {@code folder}, and finishes the deletions that a crash has interrupted. */
+    /** Replays the write-ahead log, reads the checkpoints in {@code folder}, and finishes the deletions that a crash has interrupted. */
     static LogResources open(
             Path folder, LogBounds bounds, BatchTimes batchTimes, Clock clock, Force force, PageCache pageCache)
             throws IOException {
+        WriteAheadLog writeAhead = WriteAheadLog.open(folder, force);
         RecoveryPoints recoveryPoints = RecoveryPoints.open(folder, force);
         HighWatermarks highWatermarks = HighWatermarks.open(folder, force);
         DeletedLogs deletedLogs = new DeletedLogs(folder, recoveryPoints, highWatermarks);
@@ -42,7 +44,8 @@ record LogResources(
                 folder,
                 bounds,
                 new FileCache(bounds.openFilesMax()),
-                new Flusher(),
+                writeAhead,
+                new Flusher(writeAhead),
                 recoveryPoints,
                 highWatermarks,
                 deletedLogs,
@@ -60,5 +63,6 @@ record LogResources(
         highWatermarks.close();
         flusher.close();
         files.close();
+        writeAhead.close();
     }
 }

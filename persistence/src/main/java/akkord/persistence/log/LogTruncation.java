@@ -32,7 +32,7 @@ final class LogTruncation {
             // The files shrink last, so that neither recovery nor a reader expects bytes that are gone.
             compacted.beforeTruncation(cut.logEndOffset());
             log.producers.dropAbove(cut.logEndOffset());
-            log.lowerRecoveryPoint(cut);
+            log.beforeTruncation(cut);
             log.publish(cut);
             Truncation.run(now, cut);
             // Deleted segments must not reappear after a power failure, behind newer records.
@@ -48,6 +48,7 @@ final class LogTruncation {
         synchronized (log) {
             log.checkWritable();
             compacted.beforeTruncation(offset);
+            log.resources.writeAhead().exclude(log.flushed);
             log.flushed.named();
             try {
                 log.publish(FullTruncation.run(

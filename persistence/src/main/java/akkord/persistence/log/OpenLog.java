@@ -49,6 +49,7 @@ final class OpenLog {
             TopicSettings settings,
             Runnable onRelease)
             throws IOException {
+        resources.writeAhead().check();
         this.resources = resources;
         this.partition = partition;
         this.settings = settings;
@@ -124,7 +125,8 @@ final class OpenLog {
     }
 
     /** Must precede every truncation to {@code cut}. */
-    void lowerRecoveryPoint(LogState cut) throws IOException {
+    void beforeTruncation(LogState cut) throws IOException {
+        resources.writeAhead().exclude(flushed);
         resources.recoveryPoints().lowerTo(noteName, cut.end());
     }
 
@@ -142,6 +144,12 @@ final class OpenLog {
     /** Closes the log without a checkpoint. */
     synchronized void release() {
         closed = true;
+        try {
+            resources.writeAhead().exclude(flushed);
+        } catch (IOException failed) {
+            // The write-ahead log keeps the copies, and lets no log open that they could overwrite.
+            LogFiles.LOG.warn("{} is closed without a flush", folder, failed);
+        }
         onRelease.run();
         producers.table().release();
         reader.close();

@@ -2,7 +2,7 @@
  * The segment log: what a partition replica keeps on disk.
  *
  * <p>{@link akkord.persistence.log.LogEnvironment} has the logs of one folder, which share open files, a
- * flusher and the recovery points. {@link akkord.persistence.log.PartitionLog} is one replica's log: a list of
+ * flusher with its write-ahead log, and the recovery points. {@link akkord.persistence.log.PartitionLog} is one replica's log: a list of
  * segments, written by one owner and read by anyone through an immutable snapshot. A segment is a file of
  * record batches exactly as they came, with a sparse index of offsets and one of timestamps, both of which can
  * be thrown away and built again. Where transactions were aborted there is an index of these, too.
