@@ -58,6 +58,8 @@ final class NodeFiles {
                 lost += size - keep;
             }
         }
+        removeWriteAheadLog(node);
+        editLife(node, "from-disk=true", "from-disk=false");
         bootAnew(node);
         return lost;
     }
@@ -74,6 +76,7 @@ final class NodeFiles {
         Path last = last(log);
         long flushed = flushedOfLast(node, log);
         if (size(last) <= flushed) throw new AssertionError("all of " + last + " is flushed");
+        removeWriteAheadLog(node);
         flipBit(last, recordsAt(last, (flushed + size(last)) / 2));
     }
 
@@ -88,15 +91,25 @@ final class NodeFiles {
         return flushed.segmentBase() == base(last(log)) ? flushed.position() : 0;
     }
 
-    /** It looks as if the node had acknowledged unflushed records, and the machine had been started since. */
-    private static void bootAnew(RunningNode node) {
+    /** It looks as if the machine had been started since the node ended. */
+    static void bootAnew(RunningNode node) {
+        editLife(node, "(?m)^boot=.*$", "boot=another");
+    }
+
+    /** The next start would restore the segments from it. A node with page-cache durability has none. */
+    private static void removeWriteAheadLog(RunningNode node) {
+        try {
+            for (String file : List.of("write-ahead-0", "write-ahead-1"))
+                Files.deleteIfExists(node.data().resolve("log").resolve(file));
+        } catch (IOException unexpected) {
+            throw new UncheckedIOException(unexpected);
+        }
+    }
+
+    private static void editLife(RunningNode node, String pattern, String replacement) {
         try {
             Path life = node.data().resolve("life.properties");
-            Files.writeString(
-                    life,
-                    Files.readString(life)
-                            .replaceAll("(?m)^boot=.*$", "boot=another")
-                            .replace("from-disk=true", "from-disk=false"));
+            Files.writeString(life, Files.readString(life).replaceAll(pattern, replacement));
         } catch (IOException unexpected) {
             throw new UncheckedIOException(unexpected);
         }

@@ -36,7 +36,7 @@ class PlantedFaultsTest {
             PlantedFaults.of(FaultyReplicas.Fault.ANSWER_COUNTS_WHEN_LESS_IS_ASKED_FOR_SINCE), 228L,
             PlantedFaults.of(SimulatedController.Fault.EPOCH_KEPT_WHEN_A_REPLICA_GOES), 5_441L,
             PlantedFaults.of(SimulatedController.Fault.WHAT_THE_LEADER_COMMITS_BY_IGNORED), 809L,
-            PlantedFaults.of(Appending.Fault.REFUSALS_ON_OTHER_CONNECTIONS_COUNTED), 995L,
+            PlantedFaults.of(Appending.Fault.REFUSALS_ON_OTHER_CONNECTIONS_COUNTED), 1_051_678L,
             PlantedFaults.of(Appending.Fault.REFUSALS_BY_THE_REPLICA_FORGOTTEN), 317L);
 
     static Stream<PlantedFaults> faults() {

@@ -136,6 +136,26 @@ class WriteAheadLogTest {
     }
 
     @Test
+    void copiesOfADeletedLogDoNotOverwriteTheNextLogOfItsName() throws IOException {
+        Path data = Files.createDirectory(folder.resolve("data"));
+        List<ByteBuffer> written;
+        try (LogEnvironment environment = enabled(data, TestForce.NONE, 1 << 20)) {
+            PartitionLog deleted = open(environment, 0, SETTINGS);
+            for (int append = 0; append < 2; append++) appendAndFlush(deleted, 100);
+            deleted.delete();
+            PartitionLog next = open(environment, 0, SETTINGS);
+            appendAndFlush(next, 1_000);
+            written = batches(next, 0, 3);
+            LogFixture.copy(data, folder.resolve("killed"));
+        }
+
+        try (LogEnvironment environment = TestLogs.environment(folder.resolve("killed"), TestForce.NONE)) {
+            PartitionLog log = open(environment, 0, SETTINGS);
+            assertThat(batches(log, 0, log.logEndOffset())).isEqualTo(written);
+        }
+    }
+
+    @Test
     void everyFlushedByteSurvivesAPowerFailureAfterAnyHistory() throws IOException {
         System.out.println("-Dseed=" + SEED);
         for (int round = 0; round < ROUNDS; round++) {
