@@ -9,8 +9,8 @@ AMQP_SECONDS="${AMQP_SECONDS:-15}"         # of each run of warm-up and latency
 AMQP_RUNS="${AMQP_RUNS:-4}"                # of warm-up
 # Load and request share one start of the brokers. Warm-up and latency share another, of one node.
 AMQP_PARTS="${AMQP_PARTS:-load request warm-up latency}"
-# RabbitMQ waits for the disk before a confirm, so compare it with akkord_disk, which has akkord.durability = disk.
-AMQP_BROKERS="${AMQP_BROKERS:-akkord akkord_disk${RABBITMQ:+ rabbitmq}}"
+# RabbitMQ waits for the disk before a confirm, as akkord does. akkord_page_cache does not.
+AMQP_BROKERS="${AMQP_BROKERS:-akkord akkord_page_cache${RABBITMQ:+ rabbitmq}}"
 
 build_perf_test() { compgen -G "$BENCH/target/amqp-lib/perf-test-*.jar" >/dev/null || "$MVN" -q -B -ntp -f "$BENCH/amqp/pom.xml" package; }
 
@@ -33,7 +33,7 @@ start_amqp_akkord() { # nodes; sets BROKERS
   for ((node = 1; node <= $1; node++)); do await_line "${BROKERS[node - 1]}" '^akkord: node .* ready' "$WORK/amqp-$node.log"; done
 }
 
-start_amqp_akkord_disk() { AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} -Dakkord.durability=disk" start_amqp_akkord "$1"; }
+start_amqp_akkord_page_cache() { AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} -Dakkord.durability=page-cache" start_amqp_akkord "$1"; }
 
 # RabbitMQ and Erlang's port mapper listen on all addresses unless each listener is set. The nodes start one by one, and join the first.
 start_amqp_rabbitmq() { # nodes; sets BROKERS and PORT_MAPPER

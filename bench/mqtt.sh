@@ -103,7 +103,7 @@ mqtt_cluster() {
     read -ra ports <<<"0 $(free_ports 3)"
     for node in 1 2 3; do
       : >"$WORK/cluster-$node.log"
-      AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} -Dakkord.mqtt.port=${ports[node]} -Dbroker.default.replication.factor=3" start_one_of akkord "$node"
+      AKKORD_JVM_OPTS="${AKKORD_JVM_OPTS:-} -Dakkord.mqtt.port=${ports[node]}" start_one_of akkord "$node"
     done
     for node in 1 2 3; do await_line "${NODES[node]}" '^akkord: node .* ready' "$WORK/cluster-$node.log"; done
     sleep "$IDLE_SECONDS" # the nodes finish their start

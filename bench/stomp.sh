@@ -55,13 +55,13 @@ stomp() {
     stomp_case fan-out "$NODE" /topic/load 20
     end TERM "$NODE"
     rm -rf "$WORK/data"
-    start_stomp -Dakkord.durability=disk
-    stomp_case queue-on-disk "$NODE" /queue/load 1
+    start_stomp -Dakkord.durability=page-cache
+    stomp_case queue-in-page-cache "$NODE" /queue/load 1
     end TERM "$NODE"
     rm -rf "$WORK/data"
     [ -z "${RABBITMQ:-}" ] || stomp_rabbitmq
   done
-  for name in queue queue-on-disk ${RABBITMQ:+rabbitmq} topic fan-out; do
+  for name in queue queue-in-page-cache ${RABBITMQ:+rabbitmq} topic fan-out; do
     result "STOMP $name, sent" messages/s "$WORK/stomp-$name-rate"
     result "STOMP $name, the node's CPU for a delivery" µs "$WORK/stomp-$name-cpu"
   done

@@ -1,5 +1,4 @@
 {{- include "akkord.addDefaults" . -}}
-{{- $replicas := min 3 .Values.nodes -}}
 {{- $protocol := include "akkord.protocol" . -}}
 {{- $external := .Values.external -}}
 {{- $namespace := .Release.Namespace -}}
@@ -41,8 +40,6 @@ data:
       {{- end }}
     }
     broker {
-      default.replication.factor = {{ $replicas }}
-      min.insync.replicas = {{ max 1 (sub $replicas 1) }}
       {{- if $external.enabled }}
       listeners = "{{ $protocol }}://0.0.0.0:9092,EXTERNAL://0.0.0.0:9094"
       advertised.listeners = "EXTERNAL://"${EXTERNAL_ADDRESS}

@@ -10,6 +10,7 @@ import java.util.Optional;
  * below its level.
  */
 public enum Feature {
+    WRITE_AHEAD_LOG(6, "the write-ahead log"),
     OWNERS(6, "the owners of subscriptions, the virtual hosts of streams, and the authors of policies"),
     HOST_DESCRIPTIONS(6, "the descriptions of virtual hosts"),
     LIVE_QUERY_ERRORS(6, "live queries that keep and retry the records that they cannot use");

@@ -312,7 +312,7 @@ final class NodeStart {
                 queues);
         NodeImage process =
                 self(checked.addresses(), checked.listeners(), checked.notes().incarnation());
-        FeaturePlane features = new FeaturePlane();
+        FeaturePlane features = new FeaturePlane(logs);
         CatchUp catchUp = new CatchUp(settings.nodeId());
         ControlPlane control = ControlPlane.start(actors, settings, broker, events, cache, image -> {
             features.imageChanged(image);
