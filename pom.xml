@@ -94,6 +94,8 @@
     <!-- tags of JUnit: those that run, or all, but for those left out -->
     <test.tags/>
     <test.tags.out>faults,slow</test.tags.out>
+    <!-- of each test and of each method around one, unless it has its own @Timeout -->
+    <test.deadline>15m</test.deadline>
     <!-- Plain `mvn verify` is the short run: it makes no packages, and of the system tests it runs only those with this tag. -->
     <test.quick>true</test.quick>
     <test.system.tags>quick</test.system.tags>
@@ -287,7 +289,10 @@
             <argLine>-Xmx${test.heap} -Djava.awt.headless=true ${test.jvm.args} ${test.jvm.more} ${test.seeds}</argLine>
             <groups>${test.tags}</groups>
             <excludedGroups>${test.tags.out}</excludedGroups>
-            <systemPropertyVariables><akkord.tests.left-out>${test.tags.out}</akkord.tests.left-out></systemPropertyVariables>
+            <systemPropertyVariables>
+              <akkord.tests.left-out>${test.tags.out}</akkord.tests.left-out>
+              <junit.jupiter.execution.timeout.default>${test.deadline}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -407,7 +412,7 @@
       <id>faults</id>
       <properties>
         <test.tags>faults</test.tags>
-        <test.tags.out/>
+        <test.tags.out>soak</test.tags.out>
         <test.system.tags>faults</test.system.tags>
         <test.seeds/>
         <test.quick>false</test.quick>
@@ -444,6 +449,7 @@
         <test.system.tags/>
         <test.seeds/>
         <test.quick>false</test.quick>
+        <test.deadline>24h</test.deadline>
         <test.heap>3g</test.heap>
         <test.jvm.more/>
       </properties>

@@ -204,7 +204,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <groups>faults</groups>
-                  <excludedGroups combine.self="override"/>
+                  <excludedGroups>soak</excludedGroups>
                   <systemPropertyVariables><akkord.tests.left-out>none</akkord.tests.left-out></systemPropertyVariables>
                 </configuration>
               </execution>

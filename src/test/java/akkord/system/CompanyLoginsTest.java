@@ -48,13 +48,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes with OpenLDAP, MIT Kerberos, a mock of OpenID Connect and the audit topic, through every door. */
 @Tag("faults")
-@WhileTimeRemains
+@Order(Order.DEFAULT + 10)
 class CompanyLoginsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String AUTHORIZER =

@@ -27,9 +27,7 @@ final class CutOff implements AutoCloseable {
 
     /** It takes Linux, its program {@code ip}, and root. */
     static boolean isPossible() {
-        boolean possible = change("add", TRIAL) && change("del", TRIAL);
-        if (!possible) System.out.println("passed over: nodes can be cut off only on Linux, with `ip` and as root");
-        return possible;
+        return change("add", TRIAL) && change("del", TRIAL);
     }
 
     /** What a former run that was killed has left cut off: its nodes could not have these addresses. */

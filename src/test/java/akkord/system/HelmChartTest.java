@@ -39,6 +39,7 @@ class HelmChartTest {
     }
 
     @Test
+    @Tag("soak")
     @EnabledIfSystemProperty(named = "akkord.kubernetes.rolling", matches = "true", disabledReason = "takes minutes")
     void anUpgradeBesideEvictionsRefusesNoWrite() {
         passes("rolling", "secured_three");

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes write tables to SeaweedFS while a writer is frozen. {@code -Dakkord.iceberg.kills=N} then also kills so many. */
 @Tag("faults")
-@WhileTimeRemains
+@Order(Order.DEFAULT + 10)
 class IcebergFailoverTest {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tables keep the rows that the log no longer has, through a recovery. {@code -Dakkord.iceberg.backup=true} adds the one from a backup. */
 @Tag("faults")
-@WhileTimeRemains
+@Order(Order.DEFAULT + 10)
 class IcebergRecoveryTest {
 
     private static final List<String> HISTORIES = List.of("plain", "tiered");

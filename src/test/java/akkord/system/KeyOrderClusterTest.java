@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Order by key on three nodes, with real clients. Each topic is read by the share group of its name. */
 @Tag("faults")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@WhileTimeRemains
+@Order(Order.DEFAULT + 10)
 class KeyOrderClusterTest {
     private static final Duration WITHIN = Duration.ofSeconds(120);
     private static final int KEYS = 12;

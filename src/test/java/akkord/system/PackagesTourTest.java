@@ -10,13 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each package runs its own copy of the tour outside the checkout. Unlike {@link PackagesTest}, this starts clusters. */
 @Tag("faults")
-@WhileTimeRemains
+@Order(Order.DEFAULT + 10)
 class PackagesTourTest {
 
     private static final Path TARGET = Akkord.home().resolve("sharding/packages/target");

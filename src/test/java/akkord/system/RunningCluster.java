@@ -165,11 +165,6 @@ final class RunningCluster implements AutoCloseable {
         return "rack-" + nodeId % 3;
     }
 
-    /** Nodes that also load {@link akkord.system.entity.CounterPort}. */
-    static RunningCluster withCounters(Path folder, int count) {
-        return start(folder, count, COUNTERS);
-    }
-
     /** The next node; not started yet. */
     RunningNode add(String... options) {
         int number = nodes.size() + 1;

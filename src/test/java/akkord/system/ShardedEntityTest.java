@@ -5,6 +5,7 @@ import static akkord.system.RunningCluster.signal;
 import static akkord.system.RunningCluster.statusOf;
 import static akkord.system.RunningCluster.upAt;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -41,9 +42,8 @@ class ShardedEntityTest {
 
     @Test
     void countersKeepTheirSumsWhileTheirNodesLeaveDieFreezeAndAreCutOff() {
-        boolean canBeCut = CutOff.isPossible();
-        try (RunningCluster cluster =
-                canBeCut ? RunningCluster.thatCanBeCut(folder, NODES) : RunningCluster.withCounters(folder, NODES)) {
+        assumeTrue(CutOff.isPossible(), "nodes can be cut off only on Linux, with `ip` and as root");
+        try (RunningCluster cluster = RunningCluster.thatCanBeCut(folder, NODES)) {
             RunningNode asked = cluster.node(1);
             addToAll(asked, "all are there");
             oneLeaves(cluster.node(2), asked);
@@ -51,8 +51,7 @@ class ShardedEntityTest {
             oneFreezes(cluster.node(2), asked);
             addToAll(cluster.node(3), "a node was removed");
             await("all three again", () -> upAt(asked) == 3, asked);
-            if (canBeCut)
-                oneIsCutOff(cluster.others(asked, cluster.controllerAt(asked)).get(0), asked);
+            oneIsCutOff(cluster.others(asked, cluster.controllerAt(asked)).get(0), asked);
         }
     }
 

@@ -12,13 +12,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Chromium and the command line sign on at Keycloak, for a node that {@code akkord start --secure} has set up. */
 @Tag("faults")
-@WhileTimeRemains
+@Order(Order.DEFAULT + 10)
 class SingleSignOnTest {
     private static final String OIDC = "-Dakkord.authentication.oidc.";
 

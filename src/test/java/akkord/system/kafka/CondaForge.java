@@ -1,7 +1,5 @@
 package akkord.system.kafka;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
@@ -10,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Programs from conda-forge, which micromamba installs into {@code ~/.cache/akkord}. Without micromamba the test is skipped. */
+/** Programs from conda-forge, which micromamba installs into {@code ~/.cache/akkord}. Without micromamba the test fails. */
 public final class CondaForge {
 
     private static final int INSTALL_MINUTES_MAX = 15;
@@ -38,9 +36,8 @@ public final class CondaForge {
     }
 
     private static void create(Path environment, String... packages) throws IOException {
-        assumeTrue(
-                Ran.of(new ProcessBuilder("sh", "-c", "command -v micromamba")).exitCode() == 0,
-                "needs micromamba, to install " + List.of(packages) + " from conda-forge");
+        if (Ran.of(new ProcessBuilder("sh", "-c", "command -v micromamba")).exitCode() != 0)
+            throw new AssertionError("needs micromamba, to install " + List.of(packages) + " from conda-forge");
         if (Files.exists(environment)) MoreFiles.deleteRecursively(environment, RecursiveDeleteOption.ALLOW_INSECURE);
         ProcessBuilder create =
                 new ProcessBuilder("micromamba", "create", "-y", "-p", environment.toString(), "-c", "conda-forge");

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Large loads on a node with its default settings. Other tests have them at a smaller size; these need {@code -Dakkord.queues.full=true}. */
 @Tag("faults")
+@Tag("soak")
 @Execution(ExecutionMode.SAME_THREAD)
 @EnabledIfSystemProperty(named = "akkord.queues.full", matches = "true")
 class QueuesAtFullSizeTest {
