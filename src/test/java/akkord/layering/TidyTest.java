@@ -57,6 +57,7 @@ class TidyTest {
             Map.entry("Eventually.java", "polls a test's condition"),
             Map.entry("JournalCluster.java", "polls a test's condition"),
             Map.entry("RunningCluster.java", "polls a test's condition"),
+            Map.entry("MockBucket.java", "plays a service that copies slowly"),
             Map.entry("Pause.java", "is the length of a fault or the pace of a load"),
             Map.entry("CountingTask.java", "paces a connector that runs in Kafka Connect's JVM"));
 
