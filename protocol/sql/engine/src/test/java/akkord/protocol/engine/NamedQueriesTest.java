@@ -151,11 +151,13 @@ class NamedQueriesTest {
     }
 
     @Test
-    void totalsThatADeclarationRoundsGetANotice() {
+    void totalsThatADeclarationWouldRoundStopTheQueryUnlessItIsLenient() {
         node.write("t", "{'n':0.5}");
         NamedQuery query = new NamedQuery(node, "SELECT max(n) FROM t");
         query.run();
-        query.statement.getCheckpointBuilder().getColumnsBuilder(0).setDeclaredColumns("n bigint");
+        query.declare("n bigint");
+        assertThatThrownBy(query::run).hasMessageContaining("would be rounded");
+        node.isLenient = true;
         query.run();
 
         assertThat(node.notices).singleElement().asString().contains("rounded");

@@ -101,10 +101,12 @@ public final class LiveQuery {
                         && !plan.totals
                                 .get()
                                 .load(planner.settledLatest(
-                                        statement.getTarget().getStateTopic())))
+                                        statement.getTarget().getStateTopic()))) {
+                    checkMayRoundTotals(plan);
                     checkpoint = warn(
                             checkpoint,
                             "a column has a new type, and the stored totals and keys that do not fit it are rounded or NULL; ALTER LIVE QUERY with start = 'earliest' computes them again");
+                }
                 LiveRun.End end = new LiveRun(duck, link, plan, statement, output, bound.skipped(), checkpoint)
                         .untilColumnsChange();
                 checkpoint = end.checkpoint();
@@ -116,6 +118,18 @@ public final class LiveQuery {
                 return;
             }
         }
+    }
+
+    /** Without a declaration only totals of placeholders such as "n/a" do not fit a new type, and those become NULL. */
+    private void checkMayRoundTotals(LivePlan plan) {
+        if (!statement.getLive().getLenient()
+                && plan.sources.stream()
+                        .anyMatch(source -> source.topic().table().isDeclared()))
+            throw new SqlFailure(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the stored totals do not fit the declared types, and would be rounded or NULL")
+                    .withHint(
+                            "Declare wider types and ALTER the query, or compute the totals again with start = 'earliest'.");
     }
 
     /** Sends a notice, and returns the checkpoint with it as its last. */
