@@ -56,7 +56,7 @@ record OldMeanings(RunningNode node, LevelFourData.Doors doors, ClusterContents 
         tick(7, 70, 90);
         LevelFourData.resumeInTodaysDialect(node, "quarters");
         tick(130);
-        awaitQuarters("1", "30.0", "22.5");
+        awaitQuarters("1", "30", "22.5");
     }
 
     private static void declare(Channel channel) throws Exception {
