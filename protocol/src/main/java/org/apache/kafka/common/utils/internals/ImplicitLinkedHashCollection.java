@@ -11,6 +11,7 @@ import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The original is a hash table with linear probing. Its growth takes time in the cube of the number of equal keys, and in the square for
  * keys that merely count up, so one small request or response would hold an event loop for seconds. This one is a list, and builds an index
  * only when a key is looked up.
+ *
+ * <p>The package has no {@code package-info}, because the build would copy that into the jar of Akkord's client.
  */
+@NullMarked
 public class ImplicitLinkedHashCollection<E extends ImplicitLinkedHashCollection.Element>
         extends AbstractCollection<E> {
 

@@ -2,9 +2,11 @@ package org.apache.kafka.common.utils.internals;
 
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** An {@link ImplicitLinkedHashCollection} in which keys may repeat. It is replaced too, because the original uses its superclass's table. */
+@NullMarked
 public class ImplicitLinkedHashMultiCollection<E extends ImplicitLinkedHashCollection.Element>
         extends ImplicitLinkedHashCollection<E> {
 
