@@ -219,6 +219,21 @@ class JmsTest {
         }
     }
 
+    /** They are more than one task of the connection serves. */
+    @Test
+    void manyConsumersWithSelectorsOnOneConnectionEachGetTheirMessage() throws JMSException {
+        List<String> bodies =
+                IntStream.range(0, 50).mapToObj(number -> "for-" + number).toList();
+        List<MessageConsumer> consumers = new ArrayList<>();
+        for (String body : bodies) consumers.add(session.createConsumer(queue, "text = '" + body + "'"));
+        Session batch = connect().createSession(Session.SESSION_TRANSACTED);
+        send(batch, queue, bodies.toArray(String[]::new));
+        batch.commit();
+
+        for (int number = 0; number < bodies.size(); number++)
+            assertThat(texts(consumers.get(number), 1)).containsExactly(bodies.get(number));
+    }
+
     @Test
     void aWrongSelectorOrAddressEndsOnlyItsLink() throws JMSException {
         Session unchecked = connect("jms.validateSelector=false").createSession();

@@ -20,7 +20,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.time.Duration;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * are still carried out. Event loop only.
  */
 final class Amqp10Connection extends ChannelInboundHandlerAdapter implements EventLoop {
+
+    /** A link with a selector may examine hundreds of messages and write none, so a full socket alone does not end a task. */
+    private static final int WRITERS_PER_TASK_MAX = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(Amqp10Connection.class);
 
@@ -239,7 +241,8 @@ final class Amqp10Connection extends ChannelInboundHandlerAdapter implements Eve
         awaitsBudget = true;
         connection.deliverWithinBudget(() -> guarded(() -> {
             awaitsBudget = false;
-            for (Runnable writer : List.copyOf(writers)) {
+            if (writers.size() > WRITERS_PER_TASK_MAX && isWritable()) runSoon();
+            for (Runnable writer : writers.stream().limit(WRITERS_PER_TASK_MAX).toList()) {
                 if (!isWritable()) break;
                 writers.remove(writer);
                 writer.run();

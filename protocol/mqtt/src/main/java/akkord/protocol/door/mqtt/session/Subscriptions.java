@@ -531,6 +531,7 @@ final class Subscriptions {
                         new Delivery(qos, retain, subscription.identifiers, new Delivery.Shared(next.acknowledge())),
                         message);
             }
+            if (!takeStep()) break;
         }
         return null;
     }
