@@ -179,18 +179,39 @@ public final class RabbitDefinitions {
         addPolicy(entry, entry.path("value"), true);
     }
 
-    /** Keeps the known keys of a policy that also has others. */
+    /**
+     * Keeps the known keys of a policy that also has others. Only the policy with the highest priority applies to a queue, so the policy must
+     * go on matching the same queues, even if none of its keys is left.
+     */
     private void addPolicy(JsonNode entry, JsonNode given, boolean isOperators) {
-        JsonNode body = given.deepCopy();
-        if (!(body.path("definition") instanceof ObjectNode definition)) throw invalid("it has no definition");
-        for (String key : ImmutableList.copyOf(definition.fieldNames())) {
-            if (PolicyKey.exists(key)) continue;
-            definition.remove(key);
+        if (!(given.deepCopy() instanceof ObjectNode body && body.path("definition") instanceof ObjectNode definition))
+            throw invalid("it has no definition");
+        List<String> unknown = ImmutableList.copyOf(definition.fieldNames()).stream()
+                .filter(key -> !PolicyKey.exists(key))
+                .toList();
+        for (String key : unknown) {
             String part = "the key " + key + " of policy " + label(entry);
             if (key.startsWith("ha-")) notNeeded.add(part + ": every durable queue is replicated");
             else leftOut.add(part + ": Akkord has no such feature");
         }
+        definition.remove(unknown);
+        // RabbitMQ applies a policy with a key of streams to no other queue, and one with a key of mirroring to no
+        // quorum queue.
+        if (unknown.stream().anyMatch(key -> key.startsWith("stream-") || key.equals("initial-cluster-size")))
+            body.put("apply-to", "streams");
+        else if (unknown.stream().anyMatch(key -> key.startsWith("ha-")))
+            excludeQuorumQueues(body, definition, isOperators);
+        // This key has no effect, and any policy may have it.
+        if (definition.isEmpty() && !unknown.isEmpty()) definition.put("queue-version", 2);
         if (!definition.isEmpty()) policies.add(RabbitJson.policy(host(entry), text(entry, "name"), isOperators, body));
+    }
+
+    /** The key {@code queue-mode} has no other effect. An operator policy cannot have it. */
+    private static void excludeQuorumQueues(ObjectNode policy, ObjectNode definition, boolean isOperators) {
+        String applyTo = text(policy, "apply-to", "all");
+        if (!isOperators) definition.putIfAbsent("queue-mode", definition.textNode("default"));
+        else if (applyTo.equals("all") || applyTo.equals("queues")) policy.put("apply-to", "classic_queues");
+        else if (applyTo.equals("quorum_queues")) policy.put("apply-to", "streams");
     }
 
     private void addExchange(JsonNode entry) {
