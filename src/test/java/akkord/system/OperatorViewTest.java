@@ -245,7 +245,7 @@ class OperatorViewTest {
     @Test
     void aRedriveEndsAlthoughItsMessagesDieAgainAndLosesNone() throws Exception {
         run("queue", "create", "parked");
-        run("queue", "create", "full", "--max-length=0", "--dead-letter-queue=parked");
+        run("queue", "create", "full", "--ttl=1ms", "--dead-letter-queue=parked");
         List<String> lines = IntStream.range(0, 250).mapToObj(Integer::toString).toList();
         operator.run(String.join("\n", lines).getBytes(UTF_8), "produce", "full")
                 .succeeded();

@@ -311,6 +311,19 @@ class JmsTest {
     }
 
     @Test
+    void theMessagesThatADurableSubscriptionExcludesDoNotCountAgainstItsLength() throws JMSException {
+        node.run("policy", "set", name, name, "max-length=2").succeeded();
+        Session own = connect("jms.clientID=" + name).createSession();
+        own.createDurableConsumer(topic, "s", "text LIKE 'wanted%'", true).close();
+
+        send(session, topic, "wanted", "other 1", "other 2");
+        send(own, topic, "wanted, but local 1", "wanted, but local 2");
+
+        assertThat(available(own.createDurableConsumer(topic, "s", "text LIKE 'wanted%'", true)))
+                .containsExactly("wanted");
+    }
+
+    @Test
     void theConsumersOfASharedSubscriptionShareItsMessages() throws JMSException {
         Session one = connect(NO_PREFETCH).createSession();
         Session two = connect().createSession();

@@ -13,6 +13,7 @@ import static akkord.system.queue.TestConnection.assertFails;
 import static akkord.system.queue.TestConnection.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.stream.javadsl.Sink;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.exchange.Binding;
 import akkord.protocol.exchange.Endpoint;
@@ -81,6 +82,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Virtual hosts, exchanges and bindings on one real node, through the API that the doors use. */
@@ -701,6 +703,111 @@ class ExchangesTest {
             assertThat(client.ready(source)).isEmpty();
             assertThat(await(client.queues.describe(target)).counts().ready()).isEqualTo(3);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, true, x-max-length",
+        "false, true, x-max-length-bytes",
+        "true, false, x-max-length-bytes",
+        "false, false, x-max-length"
+    })
+    void aRedrivePushesNoMessageOutOfAQueueThatDropsItsOldest(boolean fromDurable, boolean toDurable, String limit) {
+        String source = client.queue("parked-" + fromDurable + toDurable, fromDurable, PLAIN);
+        String target = client.queue("short-" + fromDurable + toDurable, toDurable, Map.of(limit, 5));
+        for (String body : List.of("a", "b")) client.publish("", target, body);
+        for (String body : List.of("1", "2", "3", "4", "5", "6")) client.publish("", source, body);
+
+        var totals = await(node.logIn("admin")
+                .service(QueueAdmin.class)
+                .redrive(RedriveQueueRequest.newBuilder()
+                        .setName(source)
+                        .setTo(target)
+                        .build())
+                .runWith(Sink.last(), node.system()));
+
+        assertThat(List.of(totals.getMoved(), totals.getLeft())).containsExactly(3L, 3L);
+        assertThat(client.ready(target)).containsExactly("a", "b", "1", "2", "3");
+        assertThat(client.ready(source)).containsExactly("4", "5", "6");
+    }
+
+    @Test
+    void aStreamGetsDeadLettersAndTheMessagesThatNameItInCc() throws Exception {
+        await(client.host.streams().declare("audit", Map.of()));
+        String jobs = rejectInto("audit");
+        Eventually.holds("the stream has the dead letter", WITHIN, () -> recordsEverIn("audit", 1) == 1);
+
+        publishWithCc(jobs, "audit");
+
+        assertThat(new Inbox(client.host.streams(), "audit").accept(3))
+                .containsExactly("rejected", "copied", "committed");
+    }
+
+    /** The node has an authorizer, and nobody has checked the right of the queue's creator to write to a plain topic. */
+    @Test
+    void aDeadLetterWaitsIfItsKeyNamesATopicThatIsNoStream() throws Exception {
+        createTopic("ledger");
+        String jobs = rejectInto("ledger");
+
+        publishWithCc(jobs, "ledger");
+
+        assertThat(new Inbox(client.host.streams(), "ledger").accept(2)).containsExactly("copied", "committed");
+        assertThat(await(client.queues.describe(jobs)).counts().deadLettersDue())
+                .isOne();
+        await(client.queues.delete(jobs));
+    }
+
+    /** Rejects a message in a new queue with this dead-letter key, and returns that queue. */
+    private String rejectInto(String key) throws InterruptedException {
+        String jobs = client.queue(
+                key + "-jobs", true, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", key));
+        client.publish("", jobs, "rejected");
+        new Inbox(client.queues, jobs, 1).next(Outcome.REJECT);
+        return jobs;
+    }
+
+    private void publishWithCc(String queue, String stream) {
+        await(client.host.publish("", message(queue, "copied", PLAIN), List.of(stream)));
+        Transaction work = client.host.transaction();
+        work.publish("", message(queue, "committed", PLAIN), List.of(stream));
+        await(work.commit());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aForwardedRecordWithAMalformedPriorityReachesItsQueue(boolean durable) {
+        String name = "odd-" + durable;
+        client.exchange(name, FANOUT);
+        client.bind(name, client.queue(name + "-queue", durable, PLAIN), "");
+        client.bind(createTopic(name + "-log"), Endpoint.exchange(name), "");
+
+        produce(name + "-log", "odd", Map.of(MessageHeaders.PRIORITY, "x"));
+        produce(name + "-log", "last", Map.of());
+
+        forwardedUntilLast(name + "-queue");
+        assertThat(client.ready(name + "-queue")).containsExactly("odd", "last");
+    }
+
+    @Test
+    void aForwardedRecordWaitsForATopicThatRefusesItsSize() {
+        await(topics().create(CreateTopicRequest.newBuilder()
+                .setName("narrow")
+                .setPartitions(1)
+                .putConfig("max.message.bytes", "1000")
+                .build()));
+        client.exchange("wide", FANOUT);
+        client.bind(Endpoint.exchange("wide"), Endpoint.topic("narrow"), "");
+        client.bind(createTopic("wide-log"), Endpoint.exchange("wide"), "");
+        produce("wide-log", "x".repeat(2000), Map.of());
+        produce("wide-log", "small", Map.of());
+        Eventually.holds("the small record has passed the large one", WITHIN, () -> recordsEverIn("narrow", 1) == 1);
+
+        await(topics().alterConfig(AlterTopicConfigRequest.newBuilder()
+                .setName("narrow")
+                .putSet("max.message.bytes", "10000")
+                .build()));
+
+        Eventually.holds("the large record has arrived", WITHIN, () -> recordsEverIn("narrow", 1) == 2);
     }
 
     private void publishCopies(int count) {

@@ -3,10 +3,12 @@ package akkord.system.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.queue.Outcome;
+import akkord.protocol.services.exchange.Streams;
 import akkord.protocol.services.queue.ConsumeOptions;
 import akkord.protocol.services.queue.DeliveryListener;
 import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.StreamStart;
 import akkord.protocol.services.queue.Subscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,11 @@ final class Inbox implements DeliveryListener {
 
     Inbox(Queues queues, String queue, int prefetch) {
         subscription = await(queues.consume(queue, ConsumeOptions.prefetch(prefetch), this));
+    }
+
+    /** Reads a stream from its first record. */
+    Inbox(Streams streams, String stream) {
+        subscription = await(streams.consume(stream, StreamStart.of("first"), 100, this));
     }
 
     static <T> T await(CompletionStage<T> stage) {

@@ -184,8 +184,13 @@ public record QueueOptions(
         return holdsKeys || !orderBy.equals(OrderBy.NONE);
     }
 
+    /** Whether the queue limits the number or the bytes of its ready messages. */
+    public boolean hasLimit() {
+        return lengthMax != NONE || bytesMax != NONE;
+    }
+
     public boolean rejectsWhenFull() {
-        return overflow != Overflow.DROP_HEAD && (lengthMax != NONE || bytesMax != NONE);
+        return overflow != Overflow.DROP_HEAD && hasLimit();
     }
 
     /** Whether a message that does not fit becomes a dead letter that has a destination. */

@@ -1,6 +1,7 @@
 package akkord.sharding.node;
 
 import akka.actor.typed.ActorSystem;
+import akkord.protocol.door.amqp.v10.address.TopicSubscription;
 import akkord.protocol.door.mqtt.MqttDoor;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.services.mirror.MirrorServices;
@@ -33,7 +34,8 @@ final class NodeModules {
         if (system.settings().config().getBoolean("akkord.security.audit-topic"))
             startAuditWriter(parts, dataFolder.resolve("audit"));
         fetch = parts.fetch;
-        queues = new QueueServices(parts);
+        // A lambda, so that the classes of AMQP 1.0 load only at their first use.
+        queues = new QueueServices(parts, queue -> TopicSubscription.storedFilter(queue));
         mirrors = new MirrorServices(parts);
         sql = new SqlServices(parts);
         core = new CoreServices(parts, queues);

@@ -27,8 +27,11 @@ public interface Transaction {
     /** As {@link #publish}, in the way of {@link VirtualHost#publishBesideTopic}. */
     void publishBesideTopic(String exchange, QueueMessage message);
 
-    /** As {@link #publish}, for a queue by its name in the cluster, whatever the message's key is. */
+    /** As {@link #publish}, for a queue by its name in the cluster, whatever the message's key is. Does not check the headers. */
     void publishToQueue(String queue, QueueMessage message);
+
+    /** Makes the commits fail at a full durable queue, also at one that would otherwise drop its oldest messages. */
+    void requireRoom();
 
     /**
      * Adds a record for an existing topic, with the rights of a producer. It has no entry in the commit's result.

@@ -2,7 +2,11 @@ package akkord.protocol.services.queue;
 
 import akkord.protocol.codec.LogRecord;
 import akkord.protocol.codec.RecordHeader;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.queue.CopyId;
+import akkord.protocol.queue.MessageHeaders;
+import akkord.protocol.queue.QueueOptions;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -58,5 +62,24 @@ public record QueueMessage(
     /** The bytes of key, body and headers. */
     public long sizeInBytes() {
         return record().contentBytes();
+    }
+
+    public QueueMessage withoutCopyId() {
+        return copyId == null ? this : new QueueMessage(key, body, headers);
+    }
+
+    /** Whether a full queue refuses these messages. A redrive never pushes other messages out. */
+    public static boolean mustFit(QueueOptions queue, List<QueueMessage> messages) {
+        return queue.rejectsWhenFull()
+                || (queue.hasLimit()
+                        && messages.stream().anyMatch(each -> each.copyId != null && each.copyId.comesFromRedrive()));
+    }
+
+    /** @throws RefusedException if a client's message has a malformed delay, expiry or priority. A copy of a stored message may have one. */
+    public void checkHeaders() {
+        if (copyId != null) return;
+        MessageHeaders.problem(headers).ifPresent(problem -> {
+            throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
+        });
     }
 }

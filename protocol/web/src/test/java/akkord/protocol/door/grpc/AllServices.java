@@ -19,7 +19,7 @@ final class AllServices {
 
     AllServices(ActorSystem<?> system, DoorContext context) {
         parts = new ServiceParts(system, context, this::forDoors);
-        core = new CoreServices(parts, new QueueServices(parts));
+        core = new CoreServices(parts, new QueueServices(parts, queue -> message -> true));
         forDoors = core.collect(new MirrorServices(parts), new SqlServices(parts));
     }
 

@@ -73,6 +73,7 @@ final class BufferedTransaction implements Transaction {
     private List<Settle> settlements = new ArrayList<>(0);
     private long bytes;
     private volatile boolean isInDoubt;
+    private volatile boolean requiresRoom;
 
     /** Keeps the commits in order. Never fails. */
     private CompletionStage<?> lastCommit = completedFuture(null);
@@ -107,6 +108,11 @@ final class BufferedTransaction implements Transaction {
     }
 
     @Override
+    public void requireRoom() {
+        requiresRoom = true;
+    }
+
+    @Override
     public boolean isInDoubt() {
         return isInDoubt;
     }
@@ -120,7 +126,8 @@ final class BufferedTransaction implements Transaction {
     private synchronized void add(Publish publish) {
         // Without the rules of the space, the rights are checked at the commit only.
         if (session.isSpace(publish.exchange)
-                && !session.lookUp(publish.exchange, publish.message).isDone()) session.checkContent(publish.message);
+                && !session.lookUp(publish.exchange, publish.message, publish.moreKeys)
+                        .isDone()) session.checkContent(publish.message);
         else check(publish, broker.topology.hasLease());
         reserve(publish.heapBytes());
         publishes.add(publish);
@@ -155,7 +162,7 @@ final class BufferedTransaction implements Transaction {
                     isInDoubt = false;
                     CompletableFuture<?> known = completedFuture(null);
                     for (Publish each : toPublish)
-                        known = known.thenCompose(before -> session.lookUp(each.exchange, each.message));
+                        known = known.thenCompose(before -> session.lookUp(each.exchange, each.message, each.moreKeys));
                     return known.thenCompose(
                             all -> broker.topology.whenCurrent(() -> new Commit(toPublish, toAppend, toSettle).run()));
                 })
@@ -200,6 +207,7 @@ final class BufferedTransaction implements Transaction {
 
         Commit(List<Publish> publishes, List<Append> appends, List<Settle> settlements) {
             this.publishes = publishes;
+            if (requiresRoom) work.requireRoom();
             for (Publish each : publishes) check(each, true);
             for (Publish each : publishes) inWork.add(plan(each));
             planAppends(appends);
@@ -230,10 +238,6 @@ final class BufferedTransaction implements Transaction {
                 return planQueue(publish.queue, publish.message) ? Set.of(Endpoint.queue(publish.queue)) : Set.of();
             QueueMessage message = MessageRouting.withExchange(publish.message, publish.exchange);
             Set<Endpoint> planned = new HashSet<>(2);
-            session.streamOf(publish.exchange, message).ifPresent(stream -> {
-                work.publishToTopic(stream, message);
-                planned.add(Endpoint.topic(stream));
-            });
             MessageRouting.Destinations found =
                     broker.routing.destinations(session.name(), publish.exchange, message, publish.moreKeys);
             if (found.passesSpace()) forSpace.add(message);

@@ -18,6 +18,7 @@ import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.client.Client;
 import akkord.protocol.services.node.NodeServices;
 import akkord.protocol.services.produce.ProduceCall;
+import akkord.protocol.services.queue.SubscriptionFilters;
 import akkord.protocol.services.queue.durable.CommitWork;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import akkord.protocol.services.space.SpaceAccess;
@@ -51,7 +52,8 @@ public record ExchangeContext(
         Fetch fetch,
         GuardContext guards,
         LogFolders folders,
-        DurableSettings durable) {
+        DurableSettings durable,
+        SubscriptionFilters filters) {
 
     private static final Duration IMAGE_WITHIN = Duration.ofSeconds(10);
     private static final int ALL_NODES = -1;

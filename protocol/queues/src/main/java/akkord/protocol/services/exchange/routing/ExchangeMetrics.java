@@ -31,9 +31,9 @@ final class ExchangeMetrics {
                 counter("unroutable_total", "Published messages that reached no queue or topic.")
                         .is(routing.unroutable.doubleValue()),
                 counter(
-                                "dropped_total",
-                                "Copies of forwarded records that a destination has refused for their size or content.")
-                        .is(routing.dropped.doubleValue()));
+                                "refused_copies_total",
+                                "Attempts to forward a record that a destination has refused for its size or content.")
+                        .is(routing.refused.doubleValue()));
     }
 
     private static Metric gauge(String name, String help, String... labels) {

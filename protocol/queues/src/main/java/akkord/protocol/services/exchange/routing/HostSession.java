@@ -3,13 +3,10 @@ package akkord.protocol.services.exchange.routing;
 import static akkord.protocol.security.Operation.WRITE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import akkord.protocol.domain.ErrorCode;
-import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.memory.MemoryAccount;
 import akkord.protocol.memory.core.Pool;
-import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.StreamName;
 import akkord.protocol.security.QuotaKind;
@@ -32,7 +29,6 @@ import akkord.protocol.services.space.Space;
 import akkord.protocol.time.Stages;
 import com.google.common.base.Suppliers;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
@@ -128,7 +124,7 @@ final class HostSession implements VirtualHost {
     @Override
     public CompletionStage<Routed> publish(String exchange, QueueMessage message, List<String> moreKeys) {
         return publishes.after(
-                lookUp(exchange, message),
+                lookUp(exchange, message, moreKeys),
                 () -> broker.topology.whenCurrent(() -> {
                     check(exchange, message, moreKeys);
                     return count(message, store(exchange, message, moreKeys, to -> false));
@@ -168,19 +164,10 @@ final class HostSession implements VirtualHost {
     }
 
     /** Completes when the node knows enough to check and route the message; nearly always at once. */
-    CompletableFuture<?> lookUp(String exchange, QueueMessage message) {
-        if (exchange.equals(Exchange.DEFAULT)) return broker.streams.find(queueOf(message));
+    CompletableFuture<?> lookUp(String exchange, QueueMessage message, List<String> moreKeys) {
+        if (exchange.equals(Exchange.DEFAULT))
+            return broker.streams.lookUp(host, message.record().keyText(), moreKeys);
         return isSpace(exchange) ? broker.context.space().get().loaded() : completedFuture(null);
-    }
-
-    /** The topic of the stream that a message of the default exchange names. Call it after {@link #lookUp}. */
-    Optional<String> streamOf(String exchange, QueueMessage message) {
-        return exchange.equals(Exchange.DEFAULT) ? broker.streams.found(queueOf(message)) : Optional.empty();
-    }
-
-    private String queueOf(QueueMessage message) {
-        String key = message.record().keyText();
-        return QueueName.hasHost(key) ? "" : QueueName.in(host, key);
     }
 
     /** Throws if the publish is refused whatever its destinations. Call it within {@link TopologyCopy#whenCurrent}. */
@@ -198,17 +185,15 @@ final class HostSession implements VirtualHost {
         checkContent(message);
     }
 
-    /** As {@link #check}, for a queue by its name in the cluster. */
+    /** As {@link #check}, for a queue by its name in the cluster. A redrive moves a stored message whatever its headers are. */
     void checkForQueue(String queue, QueueMessage message) {
         guard.requirePublish(queue);
-        checkContent(message);
+        broker.context.durable().checkSize(message.body().size(), message.sizeInBytes());
     }
 
     void checkContent(QueueMessage message) {
         broker.context.durable().checkSize(message.body().size(), message.sizeInBytes());
-        MessageHeaders.problem(message.headers()).ifPresent(problem -> {
-            throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
-        });
+        message.checkHeaders();
     }
 
     QueueGuard guard() {
@@ -251,21 +236,9 @@ final class HostSession implements VirtualHost {
 
     CompletionStage<Routed> store(
             String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
-        return Stages.then(pacer.add(message, () -> route(exchange, message, moreKeys, skips)), MessageRouting::all);
-    }
-
-    private List<CopyPacer.Copy> route(
-            String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
-        String stream = streamOf(exchange, message).orElse(null);
-        if (stream == null) return broker.routing.route(host, exchange, message, moreKeys, skips);
-        List<CopyPacer.Copy> copies = broker.routing.route(
-                host,
-                exchange,
-                message,
-                moreKeys,
-                skips.or(Endpoint.queue(message.record().keyText())::equals));
-        if (!skips.test(Endpoint.topic(stream))) copies.add(() -> broker.routing.appendToStream(stream, message));
-        return copies;
+        return Stages.then(
+                pacer.add(message, () -> broker.routing.route(host, exchange, message, moreKeys, skips)),
+                MessageRouting::all);
     }
 
     private Routed counted(Routed routed) {

@@ -38,12 +38,14 @@ import akkord.protocol.services.queue.temporary.CombinedQueues;
 import akkord.protocol.services.space.Space;
 import akkord.protocol.time.Stages;
 import com.google.common.base.Suppliers;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -82,20 +84,30 @@ final class MessageRouting {
     final LongAdder published = new LongAdder();
     final LongAdder unroutable = new LongAdder();
 
-    /** Copies of forwarded records that a destination has refused for their size or content, and that are not repeated. */
-    final LongAdder dropped = new LongAdder();
+    /** The attempts to write a forwarded record that a destination has refused for its size or content. */
+    final LongAdder refused = new LongAdder();
+
+    /** The destinations whose refusal was logged in the last minute. */
+    private final Map<String, Boolean> warned = CacheBuilder.newBuilder()
+            .expireAfterWrite(Duration.ofMinutes(1))
+            .<String, Boolean>build()
+            .asMap();
 
     final ForwardedCopies forwarded = new ForwardedCopies(Duration.ofSeconds(5));
 
     private final ExchangeContext context;
     private final TopologyCopy topology;
     private final CombinedQueues queues;
+    private final StreamTopics streams;
+    private final StoredSelectors selectors;
     private final OrderedCalls spaceWrites = new OrderedCalls();
     private final OrderedCalls delayedWrites = new OrderedCalls();
     private final Appender<String> topics;
     private final Appender<String> copiesInTopics;
 
-    MessageRouting(ExchangeContext context, TopologyCopy topology, CombinedQueues queues) {
+    MessageRouting(ExchangeContext context, TopologyCopy topology, CombinedQueues queues, StreamTopics streams) {
+        this.streams = streams;
+        this.selectors = new StoredSelectors(context);
         this.context = context;
         this.topology = topology;
         this.queues = queues;
@@ -207,12 +219,33 @@ final class MessageRouting {
         Set<String> visited = new HashSet<>(2);
         Set<Destination> bound = topology.read(
                 router -> router.route(host, exchange, keys, fields, instance -> instance.existsIn(image), visited));
+        if (visited.contains(Exchange.DEFAULT)) replaceStreams(host, bound, exchange.equals(Exchange.DEFAULT));
+        bound.removeIf(to -> selectors.exclude(host, to, message));
         boolean passesSpace = visited.contains(SPACE.name()) && context.space().includes(host, SPACE.name());
         // A second record in a topic of the space would reach its subscribers again.
         if (passesSpace)
             bound.removeIf(to -> to.endpoint().kind() == Endpoint.Kind.TOPIC
                     && context.space().get().isStoredIn(to.endpoint().name()));
         return new Destinations(bound, passesSpace);
+    }
+
+    /**
+     * Puts a stream's topic in the place of each destination of the default exchange that names a stream.
+     *
+     * @param isChecked false if the default exchange is an alternate one, so that nobody has checked the right to write to a plain topic
+     */
+    private void replaceStreams(String host, Set<Destination> bound, boolean isChecked) {
+        List<Destination> topics = new ArrayList<>(0);
+        bound.removeIf(to -> {
+            Endpoint named = to.endpoint();
+            if (to.instance() != null || named.kind() != Endpoint.Kind.QUEUE || QueueName.hasHost(named.name()))
+                return false;
+            String name = QueueName.in(host, named.name());
+            Optional<String> topic = isChecked ? streams.found(name) : streams.declared(name);
+            topic.ifPresent(found -> topics.add(new Destination(Endpoint.topic(found), null)));
+            return topic.isPresent();
+        });
+        bound.addAll(topics);
     }
 
     /** This record does not make a message routed, because no node knows whether the log has a subscriber for it. */
@@ -251,12 +284,6 @@ final class MessageRouting {
         return writable.whenComplete((ready, failure) -> memory.close());
     }
 
-    /** Writes a message of the default exchange whose routing key names a stream. */
-    CompletableFuture<Routed> appendToStream(String topic, QueueMessage message) {
-        return outcome(appendToTopic(topic, OptionalInt.empty(), withExchange(message, Exchange.DEFAULT))
-                .exceptionallyCompose(failure -> failedFuture(notAsFull(failure))));
-    }
-
     /** Writes the space's messages to one destination. After a failure the caller repeats them all. */
     CompletionStage<Void> forwardInOrder(Destination to, List<QueueMessage> messages) {
         Instance queue = to.instance();
@@ -281,17 +308,22 @@ final class MessageRouting {
         CompletableFuture<Routed> last = completedFuture(Routed.STORED);
         for (QueueMessage message : messages)
             last = last.thenCompose(before -> outcome(append(QueueName.DEFAULT_HOST, to, message, List.of())
-                    .exceptionallyCompose(failure -> unlessDeadLettered(QueueName.DEFAULT_HOST, to.endpoint(), failure))
-                    .exceptionallyCompose(failure -> unlessRefused(to, CallFailure.of(failure)))));
+                    .exceptionallyCompose(
+                            failure -> unlessDeadLettered(QueueName.DEFAULT_HOST, to.endpoint(), failure))));
         return last.thenAccept(done -> {});
     }
 
-    /** Gives a copy up only for its size or content. */
-    private CompletionStage<Void> unlessRefused(Destination to, CallFailure why) {
-        if (!why.refusesRecord()) return failedFuture(why);
-        dropped.increment();
-        LOG.warn("{} refuses a message of amq.topic, and gets no copy: {}", to.endpoint(), why.getMessage());
-        return completedFuture(null);
+    /** Tells the operator of a copy that waits because of its size or content, since only a change of the destination ends that wait. */
+    void reportIfRefused(Throwable failure, String destination, String record) {
+        CallFailure why = CallFailure.of(failure);
+        if (!why.refusesRecord()) return;
+        refused.increment();
+        if (warned.putIfAbsent(destination, true) == null)
+            LOG.warn(
+                    "{} refuses {}, which waits until the destination takes it or is unbound: {}",
+                    destination,
+                    record,
+                    why.getMessage());
     }
 
     /**

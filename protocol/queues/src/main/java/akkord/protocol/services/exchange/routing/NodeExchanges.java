@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
+import akkord.protocol.domain.ErrorCode;
+import akkord.protocol.domain.RefusedException;
 import akkord.protocol.exchange.Endpoint;
 import akkord.protocol.exchange.Exchange;
 import akkord.protocol.exchange.Instance;
@@ -25,6 +27,7 @@ import akkord.protocol.services.queue.DelayedMessage;
 import akkord.protocol.services.queue.ExchangeAccess;
 import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
+import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +57,8 @@ public final class NodeExchanges implements ExchangeAccess {
     /** For dead letters and the records of bound topics. */
     private final CopyPacer pacer;
 
+    private final OrderedCalls letters = new OrderedCalls();
+
     private volatile boolean isStopping;
 
     public NodeExchanges(ExchangeContext context) {
@@ -62,7 +67,7 @@ public final class NodeExchanges implements ExchangeAccess {
         topology = new TopologyCopy(context, settings, this::afterRenewal);
         queues = context.queues().get();
         streams = new StreamTopics(context.metadata(), queues);
-        routing = new MessageRouting(context, topology, queues);
+        routing = new MessageRouting(context, topology, queues, streams);
         pacer = new CopyPacer(context.memory());
         connections = new OpenConnections(context, settings);
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(context.system());
@@ -89,25 +94,38 @@ public final class NodeExchanges implements ExchangeAccess {
     public CompletionStage<?> routeDeadLetter(String host, QueueMessage letter) {
         String exchange =
                 MessageHeaders.text(letter.headers(), MessageHeaders.EXCHANGE).orElse(Exchange.DEFAULT);
-        return forward(
-                host,
-                exchange,
-                letter,
-                DeadLetter.copyKeys(letter),
-                to -> to.kind() == Endpoint.Kind.QUEUE && Deaths.isCycle(letter.headers(), to.name()),
-                CompletableFuture::failedFuture);
+        List<String> moreKeys = DeadLetter.copyKeys(letter);
+        String key = letter.record().keyText();
+        boolean isDefault = exchange.equals(Exchange.DEFAULT);
+        return letters.after(isDefault ? streams.lookUp(host, key, moreKeys) : completedFuture(null), () -> {
+            if (isDefault)
+                Lists.asList(key, moreKeys.toArray(String[]::new)).forEach(each -> requireOpenToLetters(host, each));
+            return forward(
+                    host,
+                    exchange,
+                    letter,
+                    moreKeys,
+                    to -> to.kind() == Endpoint.Kind.QUEUE && Deaths.isCycle(letter.headers(), to.name()));
+        });
+    }
+
+    /** The right to send dead letters to the default exchange covers the virtual host's queues and streams, and no other topic. */
+    private void requireOpenToLetters(String host, String key) {
+        if (QueueName.hasHost(key)
+                || !context.node().get().security().authorizer().isEnabled()) return;
+        String name = QueueName.in(host, key);
+        if (streams.found(name).isPresent() && streams.declared(name).isEmpty())
+            throw new RefusedException(
+                    ErrorCode.INVALID_CONFIG,
+                    "the topic '" + key
+                            + "' was not created as a stream, so the default exchange takes no dead letters to it:"
+                            + " bind it to an exchange, and make that the dead-letter exchange");
     }
 
     @Override
     public CompletionStage<?> routeDelayed(String host, DelayedMessage due) {
         return topology.whenCurrent(() -> routing.isDelayed(host, due.exchange())
-                ? forward(
-                        host,
-                        due.exchange(),
-                        due.message(),
-                        due.moreKeys(),
-                        to -> false,
-                        CompletableFuture::failedFuture)
+                ? forward(host, due.exchange(), due.message(), due.moreKeys(), to -> false)
                 : completedFuture(Routed.UNROUTABLE));
     }
 
@@ -117,24 +135,12 @@ public final class NodeExchanges implements ExchangeAccess {
                 .heapBytes()));
     }
 
-    /**
-     * Publishes for the node itself. It fails unless every destination has the message, and the caller then repeats it.
-     *
-     * @param onFailure may give up one destination's copy
-     */
+    /** Publishes for the node itself. It fails unless every destination has the message, and the caller then repeats it. */
     CompletionStage<Routed> forward(
-            String host,
-            String exchange,
-            QueueMessage message,
-            List<String> moreKeys,
-            Predicate<Endpoint> skips,
-            Function<Throwable, CompletionStage<Routed>> onFailure) {
+            String host, String exchange, QueueMessage message, List<String> moreKeys, Predicate<Endpoint> skips) {
         return topology.whenCurrent(() ->
                         pacer.add(message, () -> routing.routeForwarded(host, exchange, message, moreKeys, skips)))
-                .thenCompose(copies -> {
-                    copies.replaceAll(copy -> copy.exceptionallyCompose(onFailure));
-                    return MessageRouting.all(copies);
-                })
+                .thenCompose(MessageRouting::all)
                 .whenComplete((routed, failure) -> {
                     if (failure == null) routing.forwarded.finished(message.copyId());
                 });

@@ -263,6 +263,7 @@ final class SpaceForwarder {
 
         private void failed(Destination to, Throwable failure) {
             LOG.debug("{} gets the messages of amq.topic later: {}", to.endpoint(), failure.toString());
+            broker.routing.reportIfRefused(failure, to.endpoint().toString(), "a message of amq.topic");
             if (name.equals(COMMON)) feeds.computeIfAbsent(nameOf(to), own -> new Feed(own, done));
             else pause();
         }

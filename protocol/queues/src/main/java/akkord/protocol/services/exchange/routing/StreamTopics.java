@@ -7,8 +7,10 @@ import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
+import akkord.protocol.queue.StreamName;
 import akkord.protocol.services.queue.temporary.CombinedQueues;
 import com.google.common.cache.CacheBuilder;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +50,20 @@ final class StreamTopics {
         return known.isEmpty()
                 ? Optional.empty()
                 : Optional.ofNullable(plainTopic(name)).map(topic -> known.get(topic.id()));
+    }
+
+    /** Completes when {@link #found} can answer for all the routing keys of a message of the default exchange. */
+    CompletableFuture<?> lookUp(String host, String key, List<String> moreKeys) {
+        CompletableFuture<?> all = QueueName.hasHost(key) ? completedFuture(null) : find(QueueName.in(host, key));
+        for (String each : moreKeys) all = CompletableFuture.allOf(all, lookUp(host, each, List.of()));
+        return all;
+    }
+
+    /** Finds only the streams that belong to their virtual host, and so have the rights of its queues. Needs no earlier {@link #find}. */
+    Optional<String> declared(String name) {
+        return Optional.ofNullable(plainTopic(name))
+                .filter(topic -> StreamName.resource(name, metadata.image()).inHost() != null)
+                .map(TopicImage::name);
     }
 
     private @Nullable TopicImage plainTopic(String name) {

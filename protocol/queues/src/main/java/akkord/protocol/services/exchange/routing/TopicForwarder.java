@@ -1,7 +1,6 @@
 package akkord.protocol.services.exchange.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.Done;
 import akka.stream.KillSwitches;
@@ -21,7 +20,6 @@ import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.UserIds;
 import akkord.protocol.services.client.Acknowledgement;
-import akkord.protocol.services.client.CallFailure;
 import akkord.protocol.services.client.ShareGroupEvent;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.exchange.Routed;
@@ -155,12 +153,18 @@ final class TopicForwarder {
                 id);
         if (broker.routing.hasWritten(link.host(), exchange, topic, message)) return completedFuture(Routed.UNROUTABLE);
         return broker.forward(
-                link.host(),
-                exchange,
-                message,
-                List.of(),
-                to -> to.kind() == Endpoint.Kind.TOPIC && ("," + path + ",").contains("," + to.name() + ","),
-                failure -> skipIfRefused(record, CallFailure.of(failure)));
+                        link.host(),
+                        exchange,
+                        message,
+                        List.of(),
+                        to -> to.kind() == Endpoint.Kind.TOPIC && ("," + path + ",").contains("," + to.name() + ","))
+                .whenComplete((routed, failure) -> {
+                    if (failure != null)
+                        broker.routing.reportIfRefused(
+                                failure,
+                                "a destination of exchange " + exchange,
+                                "offset " + record.offset() + " of topic " + topic);
+                });
     }
 
     /** The id names the record's leader epoch, because a log that has lost records gives their offsets to others. */
@@ -190,18 +194,5 @@ final class TopicForwarder {
                                 known,
                                 new Progress(known.leaderEpoch, Math.max(0, start.getOffset())));
                 }));
-    }
-
-    /** Gives a copy up only for its size or content. */
-    private CompletionStage<Routed> skipIfRefused(LogRecord record, CallFailure why) {
-        if (!why.refusesRecord()) return failedFuture(why);
-        broker.routing.dropped.increment();
-        LOG.warn(
-                "a destination of exchange {} refuses the record at offset {} of topic {}, and gets no copy: {}",
-                exchange,
-                record.offset(),
-                topic,
-                why.getMessage());
-        return completedFuture(Routed.UNROUTABLE);
     }
 }

@@ -179,10 +179,11 @@ final class Redrive {
                 .thenCompose(rest -> rest);
     }
 
-    /** Moves one batch. Unlike a publish, a refused commit makes no dead letters in a queue with {@code reject-publish-dlx}. */
+    /** Moves one batch if it fits. Unlike a publish, it neither pushes messages out of a full queue nor makes dead letters there. */
     private CompletionStage<Void> commit(Transaction work, String target, List<Letter> letters) {
         return queues.describe(target).thenCompose(found -> {
             String source = sourceTopic.map(TopicId::toString).orElse(request.getName());
+            if (found.queue().options().hasLimit()) work.requireRoom();
             boolean isAtomic = sourceTopic.isPresent() && !found.queue().topic().isEmpty();
             for (Letter letter : letters)
                 work.publishToQueue(

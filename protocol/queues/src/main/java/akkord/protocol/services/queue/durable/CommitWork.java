@@ -21,7 +21,17 @@ public final class CommitWork {
     final Map<TopicPartition, List<QueueMessage>> partitions = new LinkedHashMap<>();
     final Map<Settling, List<Long>> settlements = new LinkedHashMap<>();
 
+    private boolean requiresRoom;
     private volatile boolean mayHaveTakenEffect;
+
+    /** Makes the commit fail at a full queue, also at one that would otherwise drop its oldest messages. */
+    public void requireRoom() {
+        requiresRoom = true;
+    }
+
+    boolean requiresRoom() {
+        return requiresRoom;
+    }
 
     public void publishToQueue(String queue, QueueMessage message) {
         queues.computeIfAbsent(queue, first -> new ArrayList<>()).add(message);

@@ -74,7 +74,7 @@ final class Commits {
                 .existsIn(context.metadata().image()));
         int parts = work.queues.size() + work.topics.size() + work.partitions.size() + work.settlements.size();
         if (parts == 0) return completedFuture(null);
-        CompletionStage<Void> single = parts == 1 ? inOneWrite(work) : null;
+        CompletionStage<Void> single = parts == 1 && !work.requiresRoom() ? inOneWrite(work) : null;
         if (single != null)
             return single.whenComplete(
                     (done, failure) -> work.setMayHaveTakenEffect(failure == null || !isDefinite(failure)));
@@ -119,8 +119,13 @@ final class Commits {
     private CompletionStage<Void> reserveRoom(CommitWork work, CompletionStage<?> ended) {
         CompletionStage<Void> reserved = completedFuture(null);
         for (var to : new TreeMap<>(work.queues).entrySet())
-            reserved = reserved.thenCompose(
-                    earlier -> writer.reserveRoom(catalog.require(to.getKey()), to.getValue(), ended));
+            reserved = reserved.thenCompose(earlier -> {
+                StoredQueue queue = catalog.require(to.getKey());
+                boolean mustFit = work.requiresRoom()
+                        ? queue.options().hasLimit()
+                        : queue.options().rejectsWhenFull();
+                return mustFit ? writer.reserveRoom(queue, to.getValue(), ended) : completedFuture(null);
+            });
         return reserved;
     }
 

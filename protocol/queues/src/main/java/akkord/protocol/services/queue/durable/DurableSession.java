@@ -8,7 +8,6 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.queue.CopyId;
 import akkord.protocol.queue.DeathReason;
-import akkord.protocol.queue.MessageHeaders;
 import akkord.protocol.queue.QueueCounts;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.keeper.KeeperReply;
@@ -199,9 +198,7 @@ final class DurableSession implements Queues {
 
     private void check(QueueMessage message) {
         node.context.settings().checkSize(message.body().size(), message.sizeInBytes());
-        MessageHeaders.problem(message.headers()).ifPresent(problem -> {
-            throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
-        });
+        message.checkHeaders();
     }
 
     private static void check(Precondition condition, String name, QueueCounts counts) {

@@ -111,7 +111,7 @@ final class QueueWriter {
         return account;
     }
 
-    /** Fails unless the queue accepts all of the messages. The room stays reserved until {@code ended} completes. */
+    /** Fails unless all of the messages fit the queue's limits. The room stays reserved until {@code ended} completes. */
     CompletionStage<Void> reserveRoom(StoredQueue queue, List<QueueMessage> messages, CompletionStage<?> ended) {
         Room wanted = new Room(messages.size(), QueueMessage.bodyBytes(messages));
         return room(queue, wanted, ended.thenApply(done -> UNKNOWN_END)).thenAccept(room -> {
@@ -132,7 +132,6 @@ final class QueueWriter {
      * @param end completes after the write with the offset behind its messages, or with {@link #UNKNOWN_END}
      */
     private CompletionStage<Room> room(StoredQueue queue, Room wanted, CompletionStage<Long> end) {
-        if (!queue.options().rejectsWhenFull()) return CompletableFuture.completedFuture(Room.UNLIMITED);
         long write = ThreadLocalRandom.current().nextLong();
         KeeperRequest request = new KeeperRequest.ReserveRoom(write, wanted.messages, wanted.bodyBytes);
         return keepers.catchUp(queue)

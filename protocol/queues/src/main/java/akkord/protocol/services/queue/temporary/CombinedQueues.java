@@ -63,10 +63,10 @@ public final class CombinedQueues implements Queues {
     /** Fails if the temporary queue of that name would refuse the messages now. */
     public CompletionStage<Void> checkRoom(String name, List<QueueMessage> messages) {
         return find(name)
-                .thenCompose(found ->
-                        found.filter(queue -> queue.options().rejectsWhenFull()).isEmpty()
-                                ? completedFuture(null)
-                                : temporary.checkRoom(name, messages));
+                .thenCompose(found -> found.filter(queue -> QueueMessage.mustFit(queue.options(), messages))
+                                .isEmpty()
+                        ? completedFuture(null)
+                        : temporary.checkRoom(name, messages));
     }
 
     /** Changes a temporary queue's own options. */

@@ -300,9 +300,11 @@ final class QueueHost {
                 .flatMap(line -> CopyId.parse(line).stream())
                 .toList();
         List<QueueMessage> messages = new ArrayList<>(request.getMessagesCount());
-        for (int index = 0; index < request.getMessagesCount(); index++)
-            if (index >= copies.size() || !hosted.copies.contains(copies.get(index)))
-                messages.add(QueueProtos.message(request.getMessages(index)));
+        for (int index = 0; index < request.getMessagesCount(); index++) {
+            QueueMessage message = QueueProtos.message(request.getMessages(index));
+            if (index >= copies.size()) messages.add(message);
+            else if (!hosted.copies.contains(copies.get(index))) messages.add(message.asCopy(copies.get(index)));
+        }
         if (messages.isEmpty()) return;
         long bytes = messages.stream().mapToLong(MemoryQueue::heapBytes).sum();
 

@@ -33,6 +33,7 @@ import akkord.protocol.services.node.ServiceSettings;
 import akkord.protocol.services.queue.QueueDescription;
 import akkord.protocol.services.queue.QueueInfo;
 import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.SubscriptionFilters;
 import akkord.protocol.services.queue.admin.CallerQueues;
 import akkord.protocol.services.queue.admin.QueueAdminService;
 import akkord.protocol.services.queue.admin.QueueMetrics;
@@ -61,6 +62,7 @@ public final class QueueServices implements QueueModule {
     private final ServiceParts parts;
     private final ActorSystem<?> system;
     private final DoorContext context;
+    private final SubscriptionFilters filters;
     private final Supplier<DurableQueues> durable = Suppliers.memoize(this::newDurable);
     private final Supplier<TemporaryQueues> temporary = Suppliers.memoize(this::newTemporary);
     private final Supplier<CombinedQueues> all =
@@ -72,7 +74,8 @@ public final class QueueServices implements QueueModule {
     private volatile Reporter exchangeMetrics = List::of;
     private volatile boolean hasTemporary;
 
-    public QueueServices(ServiceParts parts) {
+    public QueueServices(ServiceParts parts, SubscriptionFilters filters) {
+        this.filters = filters;
         this.parts = parts;
         system = parts.system;
         context = parts.context;
@@ -224,7 +227,8 @@ public final class QueueServices implements QueueModule {
                 parts.fetch.forMembers(),
                 parts.guards,
                 context.folders(),
-                settings()));
+                settings(),
+                filters));
         exchangeMetrics = created::report;
         return created;
     }

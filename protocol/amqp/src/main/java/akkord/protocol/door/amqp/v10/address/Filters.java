@@ -101,6 +101,11 @@ public record Filters(String selector, boolean noLocal, Map<Symbol, Object> entr
         return noLocal ? selects.and(message -> !message.isFrom(origin)) : selects;
     }
 
+    /** Returns the short name that stands for a container in the messages that it has published. */
+    public static String originOf(String container) {
+        return Hashing.farmHashFingerprint64().hashString(container, UTF_8).toString();
+    }
+
     /** Returns a short name for the selector, unless there is none or its result for a message can change. */
     public Optional<String> selectorId() {
         if (selector.isEmpty() || selector.contains("JMSRedelivered") || selector.contains("JMSXDeliveryCount"))

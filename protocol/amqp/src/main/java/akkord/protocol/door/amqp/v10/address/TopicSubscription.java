@@ -3,17 +3,24 @@ package akkord.protocol.door.amqp.v10.address;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import akkord.protocol.door.amqp.v10.codec.AmqpException;
+import akkord.protocol.door.amqp.v10.message.OutgoingMessage;
 import akkord.protocol.exchange.Binding;
 import akkord.protocol.exchange.Exchange;
+import akkord.protocol.queue.QueueConfig;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.services.exchange.VirtualHost;
+import akkord.protocol.services.queue.QueueDelivery;
 import akkord.protocol.services.queue.QueueInfo;
+import akkord.protocol.services.queue.QueueMessage;
 import akkord.protocol.services.queue.Queues;
+import akkord.protocol.services.queue.SubscriptionFilters;
 import com.google.common.collect.Maps;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.TerminusDurability;
@@ -22,15 +29,15 @@ import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscription to a topic or an exchange, which is a queue that is bound to it. The queue's arguments store this definition. The
- * queue gets all messages of the topic, and its consumers drop those that the filters refuse.
+ * A subscription to a topic or an exchange, which is a queue that is bound to it. The queue's arguments store this definition. A
+ * durable queue gets only the messages that the filters select. The consumers of any other drop the rest.
  *
  * @param queue empty for a subscription that ends with its only link, whose queue has a generated name
  */
 public record TopicSubscription(
         String queue, Address.OfExchange topic, Filters filters, boolean isDurable, boolean isShared) {
 
-    private static final String DURABLE_PREFIX = "jms.durable.";
+    private static final String DURABLE_PREFIX = SubscriptionFilters.QUEUE_PREFIX;
     private static final String SHARED_PREFIX = "jms.shared.";
 
     /** Qpid JMS appends this and a suffix to a subscription's name, to make the names of its links unique. */
@@ -69,6 +76,23 @@ public record TopicSubscription(
                     true,
                     stored.containsKey(SHARED));
         });
+    }
+
+    /** Implements {@link SubscriptionFilters}. A queue that another protocol has declared with a wrong selector gets all messages. */
+    public static Predicate<QueueMessage> storedFilter(QueueConfig queue) {
+        Map<String, String> stored = queue.options().arguments();
+        String name = QueueName.local(queue.name());
+        String container =
+                name.substring(DURABLE_PREFIX.length(), Math.max(DURABLE_PREFIX.length(), name.lastIndexOf(DELIMITER)));
+        Filters filters =
+                Filters.of(stored.getOrDefault(SELECTOR, ""), stored.containsKey(NO_LOCAL) && !container.isEmpty());
+        if (filters.entries().isEmpty()) return message -> true;
+        try {
+            Predicate<OutgoingMessage> selects = filters.compile(Filters.originOf(container));
+            return message -> selects.test(new OutgoingMessage(new QueueDelivery(0, 0, false, 0, message)));
+        } catch (AmqpException wrongSelector) {
+            return message -> true;
+        }
     }
 
     private static CompletionStage<Optional<QueueInfo>> claimAndFind(VirtualHost host, String queue) {

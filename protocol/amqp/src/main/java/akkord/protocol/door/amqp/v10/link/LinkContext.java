@@ -1,11 +1,9 @@
 package akkord.protocol.door.amqp.v10.link;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import akkord.protocol.door.amqp.v10.address.Destinations;
+import akkord.protocol.door.amqp.v10.address.Filters;
 import akkord.protocol.door.amqp.v10.codec.AmqpException;
 import akkord.protocol.services.exchange.VirtualHost;
-import com.google.common.hash.Hashing;
 import org.apache.qpid.protonj2.engine.Link;
 
 /**
@@ -42,7 +40,7 @@ public record LinkContext(
                 new Destinations(host, hasDefaultDeadLetters),
                 new Transactions(host, loop, settings.transactionsMax()),
                 container,
-                Hashing.farmHashFingerprint64().hashString(container, UTF_8).toString(),
+                Filters.originOf(container),
                 principal);
     }
 

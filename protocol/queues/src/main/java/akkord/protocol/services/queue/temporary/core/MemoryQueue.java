@@ -162,11 +162,8 @@ public final class MemoryQueue<C> {
 
     /** Throws if {@link #publish} would refuse the messages. */
     public void check(List<QueueMessage> messages) {
-        for (QueueMessage message : messages)
-            MessageHeaders.problem(message.headers()).ifPresent(problem -> {
-                throw new RefusedException(ErrorCode.INVALID_RECORD, problem);
-            });
-        if (options.rejectsWhenFull() && !hasRoomFor(messages.size(), QueueMessage.bodyBytes(messages)))
+        for (QueueMessage message : messages) message.checkHeaders();
+        if (QueueMessage.mustFit(options, messages) && !hasRoomFor(messages.size(), QueueMessage.bodyBytes(messages)))
             throw new RefusedException(
                     Condition.QUEUE_AT_MAXIMUM_LENGTH,
                     "queue \"" + name + "\" is full: it takes at most " + options.capacityText());
@@ -179,10 +176,10 @@ public final class MemoryQueue<C> {
         } catch (RefusedException refused) {
             if (options.overflow() == QueueOptions.Overflow.REJECT_PUBLISH_DLX
                     && refused.refusal().condition() == Condition.QUEUE_AT_MAXIMUM_LENGTH)
-                messages.forEach(message -> effects.deadLetter(message, DeathReason.MAXLEN));
+                messages.forEach(message -> effects.deadLetter(message.withoutCopyId(), DeathReason.MAXLEN));
             throw refused;
         }
-        for (QueueMessage message : messages) store(message, nowMillis, nowMillis);
+        for (QueueMessage message : messages) store(message.withoutCopyId(), nowMillis, nowMillis);
         published += messages.size();
     }
 
