@@ -127,10 +127,15 @@ final class ClusterContents implements AutoCloseable {
         return records(topic).stream().map(ClusterContents::line).toList();
     }
 
+    /** Without leader epochs, because each cluster has its own. */
     Map<TopicPartition, OffsetAndMetadata> committed(String group) throws Exception {
-        return admin.listConsumerGroupOffsets(group)
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        admin.listConsumerGroupOffsets(group)
                 .partitionsToOffsetAndMetadata()
-                .get();
+                .get()
+                .forEach((partition, stored) ->
+                        offsets.put(partition, new OffsetAndMetadata(stored.offset(), stored.metadata())));
+        return offsets;
     }
 
     /** Only what was set while the cluster ran. */

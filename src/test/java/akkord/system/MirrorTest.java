@@ -294,8 +294,9 @@ class MirrorTest {
 
         target.awaitCommitted("offsets-moving", "offsets", 2);
         target.awaitCommitted("offsets-ahead", "offsets", 3);
-        assertThat(target.committed("offsets-moving", "offsets"))
-                .isEqualTo(new OffsetAndMetadata(2, Optional.empty(), "note"));
+        OffsetAndMetadata copied = target.committed("offsets-moving", "offsets");
+        assertThat(copied.metadata()).isEqualTo("note");
+        assertThat(copied.leaderEpoch()).as("the mirror's own leader epoch").isPresent();
         Eventually.holds(
                 "a note",
                 WITHIN,

@@ -64,6 +64,17 @@ final class NodeFiles {
         return lost;
     }
 
+    /** The size of the last segment of a topic's partition 0. */
+    static long lastSegmentBytes(RunningNode node, String topic) {
+        return size(last(node.partitionFolder(topic, 0)));
+    }
+
+    /** As after a loss of power when only so many bytes of that segment had reached the disk, and all of the other logs. */
+    static void loseTail(RunningNode node, String topic, long keptBytes) {
+        truncate(last(node.partitionFolder(topic, 0)), keptBytes);
+        bootAnew(node);
+    }
+
     /** The partition that has grown most since it was last flushed. */
     static Path leastFlushed(RunningNode node) {
         return logs(node).stream()

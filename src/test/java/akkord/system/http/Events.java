@@ -71,7 +71,7 @@ public final class Events implements AutoCloseable {
         }));
     }
 
-    List<Integer> numbers(int count) {
+    public List<Integer> numbers(int count) {
         return records(count).stream()
                 .map(record -> record.path("value").asInt())
                 .toList();

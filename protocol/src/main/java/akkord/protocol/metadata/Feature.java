@@ -13,6 +13,7 @@ public enum Feature {
     WRITE_AHEAD_LOG(6, "the write-ahead log"),
     OWNERS(6, "the owners of subscriptions, the virtual hosts of streams, and the authors of policies"),
     HOST_DESCRIPTIONS(6, "the descriptions of virtual hosts"),
+    POSITION_EPOCHS(6, "leader epochs in the checkpoints of live queries and in the event ids of HTTP streams"),
     LIVE_QUERY_ERRORS(6, "live queries that keep and retry the records that they cannot use");
 
     private final int level;

@@ -75,12 +75,12 @@ public final class GroupConsumer implements AutoCloseable {
     private void take(PartitionRecords part, List<ConsumerRecord> records) {
         if (part.hasError()) return;
         records.addAll(ConsumerRecord.of(part));
-        Position next = Position.newBuilder()
+        Position.Builder next = Position.newBuilder()
                 .setTopic(part.getTopic())
                 .setPartition(part.getPartition())
-                .setOffset(part.getNextOffset())
-                .build();
-        uncommitted.put(new TopicPartition(part.getTopic(), part.getPartition()), next);
+                .setOffset(part.getNextOffset());
+        if (part.hasLeaderEpoch()) next.setLeaderEpoch(part.getLeaderEpoch());
+        uncommitted.put(new TopicPartition(part.getTopic(), part.getPartition()), next.build());
     }
 
     /**

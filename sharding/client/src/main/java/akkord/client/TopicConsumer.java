@@ -34,6 +34,9 @@ public final class TopicConsumer implements AutoCloseable {
     /** A partition without a leader drops out of the stream. The stream is reopened after this delay. */
     private static final Duration LEADER_RETRY_AFTER = Duration.ofMillis(500);
 
+    /** Asks for leader epochs in the responses, by which a later fetch skips nothing in a log that has lost records. */
+    private static final int UNKNOWN_EPOCH = -1;
+
     private final Failover cluster;
     private final DescribeTopicRequest topic;
     private final String topicId;
@@ -167,7 +170,9 @@ public final class TopicConsumer implements AutoCloseable {
     }
 
     private void advance(PartitionRecords part) {
-        positions.put(part.getPartition(), From.offset(part.getNextOffset()).start());
+        Start.Builder next = Start.newBuilder().setOffset(part.getNextOffset());
+        if (part.hasLeaderEpoch()) next.setLeaderEpoch(part.getLeaderEpoch());
+        positions.put(part.getPartition(), next.build());
     }
 
     private List<PartitionFetch> fetches(Predicate<Start> wanted) {
@@ -177,7 +182,12 @@ public final class TopicConsumer implements AutoCloseable {
                 fetches.add(PartitionFetch.newBuilder()
                         .setTopic(topic.getName())
                         .setPartition(partition)
-                        .setStart(start)
+                        .setStart(
+                                start.hasLeaderEpoch()
+                                        ? start
+                                        : start.toBuilder()
+                                                .setLeaderEpoch(UNKNOWN_EPOCH)
+                                                .build())
                         .build());
         });
         return fetches;

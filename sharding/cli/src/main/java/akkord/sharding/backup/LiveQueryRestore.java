@@ -118,6 +118,7 @@ final class LiveQueryRestore implements StateKind.Import {
         checkpoint
                 .clearReadBelow()
                 .addAllReadBelow(read)
+                .clearLeaderEpochs()
                 .clearReplayFrom()
                 .addAllReplayFrom(replayed)
                 .setTopicId(newId(id));

@@ -18,6 +18,7 @@ import akkord.protocol.metadata.NodeImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.group.OffsetEpochs;
 import akkord.protocol.services.mirror.source.SourceCalls;
 import akkord.protocol.services.mirror.source.SourceException;
 import akkord.protocol.services.mirror.source.SourceTopic;
@@ -36,6 +37,7 @@ public record MirrorContext(
         LocalLeaders leaders,
         LiveSettings nodeSettings,
         GroupAccess groups,
+        OffsetEpochs epochs,
         SecurityAdmin security,
         Schemas schemas,
         ClusterEvents events,

@@ -48,6 +48,7 @@ public final class MirrorServices implements ServiceModule {
                 context.leaders(),
                 context.settings(),
                 context.groups(),
+                parts.offsetEpochs,
                 parts.securityAdmin,
                 parts.schemas,
                 context.events(),

@@ -10,7 +10,9 @@ import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupReply;
 import akkord.protocol.group.GroupRequest;
 import akkord.protocol.grpc.v1.MirrorPartition;
+import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.MirroredTopic;
+import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.services.mirror.source.SourceCalls;
 import akkord.protocol.time.SteadyTime;
@@ -26,7 +28,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the committed offsets of the source's groups. An offset goes without the source's leader epoch, which means nothing here, and
+ * Copies the committed offsets of the source's groups. An offset gets this cluster's leader epoch instead of the source's, and goes
  * no further than the records that are committed here. The coordinator refuses it for a group that reads here.
  */
 final class OffsetSync {
@@ -52,9 +54,10 @@ final class OffsetSync {
         }
     }
 
-    private record Key(String group, TopicId topic, int partition) {}
+    /** @param leaderEpoch an offset is committed again in each epoch, because a log that has lost records copies the same ones again */
+    private record Key(String group, TopicId topic, int partition, int leaderEpoch) {}
 
-    private record Commit(String group, List<GroupRequest.OffsetToCommit> offsets) {}
+    private record Commit(String group, List<GroupRequest.OffsetToCommit> offsets, MetadataImage image) {}
 
     private final MirrorContext context;
     private final Map<Key, GroupRequest.OffsetToCommit> committed = new HashMap<>();
@@ -78,6 +81,7 @@ final class OffsetSync {
             forgetDeleted();
             checkedMillis = SteadyTime.millis();
         }
+        MetadataImage image = context.metadata().image();
         Map<TopicPartition, Long> ends = new HashMap<>();
         for (MirrorPartition partition : partitions)
             if (partition.getState() == MirrorPartition.State.STATE_COPYING)
@@ -90,9 +94,9 @@ final class OffsetSync {
             if (offsets.isEmpty()) continue;
             result.copied().add(group.name());
             if (group.isActive()) result.active().add(group.name());
-            offsets.removeIf(offset -> offset.equals(committed.get(key(group.name(), offset))));
+            offsets.removeIf(offset -> offset.equals(committed.get(key(group.name(), offset, image))));
             for (List<GroupRequest.OffsetToCommit> some : Lists.partition(offsets, OFFSETS_PER_COMMIT))
-                commits.add(new Commit(group.name(), List.copyOf(some)));
+                commits.add(new Commit(group.name(), List.copyOf(some), image));
         }
         for (List<Commit> some : Lists.partition(commits, GROUPS_AT_A_TIME)) commit(some, readMillis, result);
         result.copied().removeAll(result.kept());
@@ -141,19 +145,23 @@ final class OffsetSync {
         return offsets;
     }
 
-    private static Key key(String group, GroupRequest.OffsetToCommit offset) {
-        return new Key(group, offset.topicId(), offset.partition().partition());
+    private static Key key(String group, GroupRequest.OffsetToCommit offset, MetadataImage image) {
+        int epoch = image.partition(offset.partition())
+                .map(PartitionImage::leaderEpoch)
+                .orElse(-1);
+        return new Key(group, offset.topicId(), offset.partition().partition(), epoch);
     }
 
     private void commit(List<Commit> commits, long readMillis, Result result) {
         RequestNumber number = new RequestNumber(MirroredTopic.OFFSET_SENDER, readMillis);
         List<CompletionStage<GroupReply.OffsetsCommitted>> answers = new ArrayList<>();
-        for (Commit commit : commits) {
-            GroupRequest.CommitOffsets request =
-                    new GroupRequest.CommitOffsets("", null, -1, commit.offsets()).numbered(number);
-            answers.add(
-                    context.groups().ask(commit.group(), replyTo -> new GroupCommand.CommitOffsets(request, replyTo)));
-        }
+        for (Commit commit : commits)
+            answers.add(context.epochs().withEpochs(commit.offsets()).thenCompose(offsets -> {
+                GroupRequest.CommitOffsets request =
+                        new GroupRequest.CommitOffsets("", null, -1, offsets).numbered(number);
+                return context.groups()
+                        .ask(commit.group(), replyTo -> new GroupCommand.CommitOffsets(request, replyTo));
+            }));
         for (int i = 0; i < commits.size(); i++) {
             try {
                 note(commits.get(i), TargetCluster.await(answers.get(i)).refusals(), result);
@@ -167,7 +175,7 @@ final class OffsetSync {
         for (int i = 0; i < refusals.size(); i++) {
             Refusal why = refusals.get(i);
             GroupRequest.OffsetToCommit offset = commit.offsets().get(i);
-            if (why == null) committed.put(key(commit.group(), offset), offset);
+            if (why == null) committed.put(key(commit.group(), offset, commit.image()), offset);
             // A later reading of the source is stored already.
             else if (why.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
                 result.problems().add("group " + commit.group() + " is being copied");

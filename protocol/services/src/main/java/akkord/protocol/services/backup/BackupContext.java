@@ -10,6 +10,7 @@ import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.queue.keeper.KeeperAccess;
 import akkord.protocol.services.access.PeerClients;
 import akkord.protocol.services.common.LocalLeaders;
+import akkord.protocol.services.group.OffsetEpochs;
 import akkord.protocol.services.security.AuditTopic;
 import akkord.protocol.services.security.SecurityCopies;
 import akkord.protocol.share.ShareOffsets;
@@ -29,6 +30,7 @@ public record BackupContext(
         LocalPartitions partitions,
         LocalLeaders leaders,
         GroupAccess groups,
+        OffsetEpochs epochs,
         ShareOffsets shares,
         TransactionAccess transactions,
         KeeperAccess queues,

@@ -66,9 +66,13 @@ final class GroupPositions {
         GroupRequest.FetchOffsets all = GroupRequest.FetchOffsets.byAnybody(null);
         return context.groups()
                 .<GroupReply.OffsetsFetched>ask(group.getName(), replyTo -> new GroupCommand.FetchOffsets(all, replyTo))
-                .thenAccept(fetched -> {
+                .thenCompose(fetched -> {
                     checkUnlessGone(fetched.why());
-                    for (GroupReply.KnownOffset known : fetched.offsets())
+                    // A restored log has other epochs, so a backup keeps none.
+                    return context.epochs().withinEpochs(fetched.offsets());
+                })
+                .thenAccept(offsets -> {
+                    for (GroupReply.KnownOffset known : offsets)
                         add(
                                 group,
                                 image.topicNames().get(known.topicId()),
@@ -111,7 +115,9 @@ final class GroupPositions {
         List<OffsetToCommit> offsets =
                 group.getOffsetsList().stream().map(this::toCommit).toList();
         if (offsets.isEmpty()) return CompletableFuture.completedFuture(group);
-        return group.getShare() ? start(group.getName(), offsets) : commit(group.getName(), offsets);
+        return group.getShare()
+                ? start(group.getName(), offsets)
+                : context.epochs().withEpochs(offsets).thenCompose(withEpochs -> commit(group.getName(), withEpochs));
     }
 
     private OffsetToCommit toCommit(BackupOffset offset) {

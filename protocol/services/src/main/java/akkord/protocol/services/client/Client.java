@@ -8,6 +8,7 @@ import akkord.protocol.grpc.v1.Delivery;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.grpc.v1.TopicDescription;
+import akkord.protocol.metadata.Feature;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.exchange.Connection;
@@ -106,6 +107,7 @@ public final class Client implements CallerServices {
                 shared.memory(),
                 topic.getName(),
                 partitions,
-                position);
+                position,
+                shared.allows(Feature.POSITION_EPOCHS));
     }
 }

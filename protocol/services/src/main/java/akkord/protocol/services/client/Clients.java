@@ -3,6 +3,8 @@ package akkord.protocol.services.client;
 import akka.actor.typed.ActorSystem;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.metadata.Feature;
+import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.services.access.CallerServices;
 import akkord.protocol.services.access.Login;
 import akkord.protocol.services.exchange.Connection;
@@ -25,6 +27,7 @@ public final class Clients {
         CompletionStage<VirtualHost> open(Login login, String name, Connection connection);
     }
 
+    private final MetadataCache metadata;
     private final MemoryBudget memory;
     private final Supplier<Producers> producers;
     private final Supplier<HeldRecords> heldRecords;
@@ -33,7 +36,12 @@ public final class Clients {
     private final VirtualHosts virtualHosts;
 
     /** @param queues opens a connection's access to the work queues */
-    public Clients(ActorSystem<?> system, Function<CallerServices, Queues> queues, VirtualHosts virtualHosts) {
+    public Clients(
+            ActorSystem<?> system,
+            MetadataCache metadata,
+            Function<CallerServices, Queues> queues,
+            VirtualHosts virtualHosts) {
+        this.metadata = metadata;
         this.virtualHosts = virtualHosts;
         this.queues = queues;
         Config http = system.settings().config().getConfig("akkord.http");
@@ -58,6 +66,10 @@ public final class Clients {
 
     VirtualHosts virtualHosts() {
         return virtualHosts;
+    }
+
+    boolean allows(Feature feature) {
+        return metadata.image().allows(feature);
     }
 
     MemoryBudget memory() {

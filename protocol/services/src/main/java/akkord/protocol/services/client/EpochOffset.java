@@ -1,5 +1,9 @@
 package akkord.protocol.services.client;
 
+import akkord.protocol.grpc.v1.GroupOffset;
+import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.Position;
+
 /**
  * An offset in a partition's log as the leader of one epoch had it. A log that loses its tail gives the same offsets to new records in a
  * later epoch, so an offset alone does not tell which records a reader has passed (decision 100).
@@ -14,6 +18,20 @@ public record EpochOffset(long offset, int epoch) {
     /** The position after all records of this and earlier epochs. The next leader knows its offset. */
     public static EpochOffset endOf(int epoch) {
         return new EpochOffset(Long.MAX_VALUE, epoch);
+    }
+
+    /** The position after a partition's response, with an epoch if the response has one. */
+    public static EpochOffset after(PartitionRecords response) {
+        return new EpochOffset(
+                response.getNextOffset(), response.hasLeaderEpoch() ? response.getLeaderEpoch() : NO_EPOCH);
+    }
+
+    public static EpochOffset of(Position position) {
+        return new EpochOffset(position.getOffset(), position.hasLeaderEpoch() ? position.getLeaderEpoch() : NO_EPOCH);
+    }
+
+    public static EpochOffset of(GroupOffset stored) {
+        return new EpochOffset(stored.getOffset(), stored.hasLeaderEpoch() ? stored.getLeaderEpoch() : NO_EPOCH);
     }
 
     public boolean isEndOfEpoch() {

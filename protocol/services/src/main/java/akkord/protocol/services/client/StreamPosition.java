@@ -8,13 +8,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The next offset in each partition, written as {@code 0:15,1:7@TOPIC-ID}. A partition without an offset is read from its
- * beginning, which is right for one that was added later. A {@link TopicTail} moves the position that it is given.
+ * The next offset in each partition, written as {@code 0:15,1:7@TOPIC-ID@3,2}. The last part has the offsets' leader epochs, and is
+ * absent if none is known. A partition without an offset is read from its beginning, which is right for one that was added later. A {@link TopicTail} moves the position that it is given.
  */
 public final class StreamPosition {
 
     private final String topicId;
-    private final SortedMap<Integer, Long> offsets = new TreeMap<>();
+    private final SortedMap<Integer, EpochOffset> offsets = new TreeMap<>();
 
     public StreamPosition(String topicId) {
         this.topicId = topicId;
@@ -35,11 +35,11 @@ public final class StreamPosition {
                             + "\"; read from beginning or end");
     }
 
-    public void move(int partition, long offset) {
-        offsets.put(partition, offset);
+    public void move(int partition, EpochOffset to) {
+        offsets.put(partition, to);
     }
 
-    Optional<Long> offset(int partition) {
+    Optional<EpochOffset> offset(int partition) {
         return Optional.ofNullable(offsets.get(partition));
     }
 
@@ -49,7 +49,14 @@ public final class StreamPosition {
         offsets.forEach((partition, offset) -> text.append(text.isEmpty() ? "" : ",")
                 .append(partition)
                 .append(':')
-                .append(offset));
-        return text.append('@').append(topicId).toString();
+                .append(offset.offset()));
+        text.append('@').append(topicId);
+        if (offsets.values().stream().noneMatch(EpochOffset::hasEpoch)) return text.toString();
+        char separator = '@';
+        for (EpochOffset offset : offsets.values()) {
+            text.append(separator).append(offset.epoch());
+            separator = ',';
+        }
+        return text.toString();
     }
 }

@@ -53,6 +53,20 @@ public record TopicCalls(CallerServices services) {
         return Start.newBuilder().setOffset(offset).build();
     }
 
+    /** Starts at the position, or where its epoch ended if the log has lost records below it. The responses name their epoch. */
+    public static Start at(EpochOffset position) {
+        return Start.newBuilder()
+                .setOffset(position.offset())
+                .setLeaderEpoch(position.epoch())
+                .build();
+    }
+
+    /** The offset at which a partition's response begins: that of its first record or skipped batch, or else its next offset. */
+    public static long firstOffset(PartitionRecords records) {
+        if (records.getRecordsCount() > 0) return records.getRecords(0).getOffset();
+        return records.hasSkippedOffset() ? records.getSkippedOffset() : records.getNextOffset();
+    }
+
     public static PartitionFetch from(TopicPartition partition, Start start) {
         return PartitionFetch.newBuilder()
                 .setTopic(partition.topic())

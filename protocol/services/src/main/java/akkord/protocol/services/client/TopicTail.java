@@ -14,6 +14,7 @@ import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionDescription;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.memory.AssignmentMemory;
 import akkord.protocol.memory.MemoryBudget;
@@ -57,6 +58,7 @@ final class TopicTail {
     private final String name;
     private final Set<Integer> chosen;
     private final StreamPosition position;
+    private final boolean withEpochs;
 
     /** The partition that was read last comes last in the next fetch, so that a busy partition does not starve the others. */
     private final Map<TopicPartition, Long> readAt = new HashMap<>();
@@ -78,7 +80,9 @@ final class TopicTail {
             MemoryBudget budget,
             String name,
             Set<Integer> chosen,
-            StreamPosition position) {
+            StreamPosition position,
+            boolean withEpochs) {
+        this.withEpochs = withEpochs;
         this.topics = topics;
         this.settings = settings;
         this.share = share;
@@ -94,7 +98,7 @@ final class TopicTail {
         List<TopicPartition> partitions = partitions(topic);
         return AssignmentMemory.during(budget, partitions.size(), () -> topics.exactBounds(partitions))
                 .thenApply(all -> {
-                    all.forEach((partition, bounds) -> position.move(partition.partition(), bounds.end()));
+                    all.forEach((partition, bounds) -> position.move(partition.partition(), at(bounds, bounds.end())));
                     return events(List.of());
                 });
     }
@@ -154,10 +158,7 @@ final class TopicTail {
                 .filter(partition -> turn == null || turn == leader(topic, partition))
                 .sorted(Comparator.comparing(partition -> readAt.getOrDefault(partition, 0L)))
                 .toList();
-        for (TopicPartition partition : inTurn)
-            request.addPartitions(TopicCalls.from(
-                    partition,
-                    position.offset(partition.partition()).map(TopicCalls::at).orElse(TopicCalls.EARLIEST)));
+        for (TopicPartition partition : inTurn) request.addPartitions(TopicCalls.from(partition, start(partition)));
         long largeBytes = Math.max(SMALL_RESPONSE_BYTES_MAX, settings.readAheadBytes());
         return Source.lazySource(() -> topics.services().service(Fetch.class).fetchStream(request.build()))
                 .recover(new PFBuilder<Throwable, FetchResponse>()
@@ -169,6 +170,17 @@ final class TopicTail {
                 .map(answer -> share.take(answer.getPartitionsList()))
                 .takeWhile(this::readsOn, true)
                 .map(this::steps);
+    }
+
+    private Start start(TopicPartition partition) {
+        Start.Builder start = position.offset(partition.partition())
+                .map(from -> TopicCalls.at(from).toBuilder())
+                .orElseGet(() -> TopicCalls.EARLIEST.toBuilder().setLeaderEpoch(EpochOffset.NO_EPOCH));
+        return (withEpochs ? start : start.clearLeaderEpoch()).build();
+    }
+
+    private EpochOffset at(TopicCalls.Bounds bounds, long offset) {
+        return withEpochs ? bounds.at(offset) : new EpochOffset(offset, EpochOffset.NO_EPOCH);
     }
 
     private boolean readsOn(HeldRecords.Taken taken) {
@@ -215,11 +227,12 @@ final class TopicTail {
         Queue<Step> steps = new ArrayDeque<>();
         for (PartitionRecords answer : taken.partitions()) {
             TopicPartition partition = TopicCalls.partition(answer);
-            long nextOffset = answer.getNextOffset();
+            EpochOffset next = EpochOffset.after(answer);
             if (answer.getRecordsCount() > 0) readAt.put(partition, ++reads);
-            for (FetchedRecord record : answer.getRecordsList()) steps.add(() -> List.of(event(partition, record)));
+            for (FetchedRecord record : answer.getRecordsList())
+                steps.add(() -> List.of(event(partition, record, next.epoch())));
             if (answer.hasError()) refused(CallFailure.of(answer.getError()));
-            else steps.add(() -> passTo(partition, nextOffset));
+            else steps.add(() -> passTo(partition, next));
         }
         return ended(steps, taken.bytes());
     }
@@ -244,13 +257,13 @@ final class TopicTail {
         return steps;
     }
 
-    private TailEvent event(TopicPartition partition, FetchedRecord record) {
-        position.move(partition.partition(), record.getOffset() + 1);
+    private TailEvent event(TopicPartition partition, FetchedRecord record, int leaderEpoch) {
+        position.move(partition.partition(), new EpochOffset(record.getOffset() + 1, leaderEpoch));
         return new TailEvent.Fetched(position.toString(), partition, RecordProtos.record(record));
     }
 
     /** Moves the position past markers, aborted records and the gaps of compaction. */
-    private List<TailEvent> passTo(TopicPartition partition, long offset) {
+    private List<TailEvent> passTo(TopicPartition partition, EpochOffset offset) {
         position.move(partition.partition(), offset);
         return List.of();
     }
@@ -269,13 +282,26 @@ final class TopicTail {
     private CompletionStage<List<TailEvent>> skipDeleted(TopicDescription topic) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (TopicPartition partition : partitions(topic))
-            offsets.put(partition, position.offset(partition.partition()).orElse(0L));
+            offsets.put(
+                    partition,
+                    position.offset(partition.partition())
+                            .map(EpochOffset::offset)
+                            .orElse(0L));
         return topics.outOfRange(offsets).thenApply(outside -> {
             List<TailEvent> gaps = new ArrayList<>();
             outside.forEach((partition, bounds) -> position.offset(partition.partition())
-                    .ifPresent(offset -> gaps.add(skip(partition, offset, bounds))));
+                    .filter(from -> !isBeyondItsEpoch(from, bounds))
+                    .ifPresent(from -> gaps.add(skip(partition, from.offset(), bounds))));
             return gaps;
         });
+    }
+
+    /** Whether a position is out of range because the log has lost records. The fetch then goes on where its epoch ended. */
+    private boolean isBeyondItsEpoch(EpochOffset from, TopicCalls.Bounds bounds) {
+        return withEpochs
+                && from.offset() > bounds.start()
+                && from.hasEpoch()
+                && from.epoch() < bounds.epochs().current();
     }
 
     private TailEvent skip(TopicPartition partition, long offset, TopicCalls.Bounds bounds) {
@@ -283,7 +309,7 @@ final class TopicTail {
             throw new CallFailure(
                     Status.Code.OUT_OF_RANGE,
                     partition + " ends at offset " + bounds.highWatermark() + ", before " + offset);
-        position.move(partition.partition(), bounds.start());
+        position.move(partition.partition(), at(bounds, bounds.start()));
         return new TailEvent.Gap(position.toString(), partition.partition(), offset, bounds.start());
     }
 

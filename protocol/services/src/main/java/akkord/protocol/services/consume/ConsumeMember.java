@@ -20,6 +20,7 @@ import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.memory.AssignmentMemory;
 import akkord.protocol.memory.MemoryBudget;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.consume.MemberMessage.ClientRequest;
 import akkord.protocol.services.consume.MemberMessage.Continuation;
 import akkord.protocol.services.consume.MemberMessage.Demand;
@@ -231,8 +232,14 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     private void begin(List<TopicPartition> partitions) {
         rounds.whenAnswered(mine().committed(partitions), (fetched, failed) -> {
             if (fetched == null) joinAgainLater();
-            else if (fetched.settled()) onOffsets(partitions, fetched.offsets());
-            else rounds.after(context.settings().retryAfter(), () -> begin(partitions));
+            else if (!fetched.settled()) rounds.after(context.settings().retryAfter(), () -> begin(partitions));
+            else if (withRecords) onOffsets(partitions, fetched.offsets());
+            // A member that fetches by itself may not pass the epochs on to its fetches.
+            else
+                rounds.whenAnswered(
+                        mine().withinEpochs(fetched.offsets()),
+                        (checked, never) ->
+                                onOffsets(partitions, Objects.requireNonNullElse(checked, fetched.offsets())));
         });
     }
 
@@ -249,7 +256,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
     /** Commits the start offsets before reading, so that a partition's next owner starts at the same place. */
     private void beginThen(Runnable next) {
         rounds.whenAnswered(reading().bounds(), (bounds, failed) -> {
-            Map<TopicPartition, Long> begun =
+            Map<TopicPartition, EpochOffset> begun =
                     bounds == null ? Map.of() : reading().beginnings(bounds);
             if (!commitsStart) reading().begin(begun);
             if (begun.isEmpty() || !commitsStart) next.run();
@@ -330,7 +337,7 @@ final class ConsumeMember extends AbstractBehavior<MemberMessage> {
         // Commit in any phase: the coordinator checks the generation.
         getContext()
                 .pipeToSelf(
-                        mine().commit(commit.getGeneration(), GroupReading.offsets(commit), GroupReading.notes(commit)),
+                        mine().commit(commit.getGeneration(), reading().offsets(commit), GroupReading.notes(commit)),
                         (kept, why) -> new Continuation(() -> committed(Membership.refusal(kept))));
     }
 

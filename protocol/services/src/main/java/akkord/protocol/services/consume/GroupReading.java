@@ -17,6 +17,7 @@ import akkord.protocol.grpc.v1.PartitionRecords;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.TopicCalls;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,6 +42,9 @@ final class GroupReading {
     private final Map<TopicPartition, Start> positions = new LinkedHashMap<>();
     /** The ids of the topics that the member reads or has read, to detect a topic recreated under the same name. */
     private final Map<String, TopicId> topics = new HashMap<>();
+
+    /** The position that the member had in a partition before its log lost records. The client may still commit up to there. */
+    private final Map<TopicPartition, EpochOffset> beforeLoss = new HashMap<>();
 
     private Set<String> read = Set.of();
     private final UnreadablePartitions unreadable = new UnreadablePartitions();
@@ -68,6 +72,7 @@ final class GroupReading {
             List<TopicPartition> partitions, List<KnownOffset> committed, KnownPartitions known, MetadataImage image) {
         stop();
         positions.clear();
+        beforeLoss.clear();
         unreadable.clear();
         for (TopicPartition partition : partitions) {
             boolean atStart = known.isNew(partition) || isMadeAnew(partition.topic(), image);
@@ -75,7 +80,8 @@ final class GroupReading {
         }
         for (KnownOffset offset : committed)
             if (KnownPartitions.counts(offset, image))
-                positions.replace(offset.partition(), TopicCalls.at(offset.offset()));
+                positions.replace(
+                        offset.partition(), TopicCalls.at(new EpochOffset(offset.offset(), offset.leaderEpoch())));
         read = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         for (String name : read) image.topic(name).ifPresent(topic -> topics.put(name, topic.id()));
     }
@@ -98,8 +104,11 @@ final class GroupReading {
 
     /** Asks the leaders to resolve positions that are not offsets yet, since "latest" keeps moving. */
     CompletionStage<FetchResponse> bounds() {
-        FetchRequest.Builder request =
-                FetchRequest.newBuilder().setMaxBytes(1).setUntilEnd(true).setUncommitted(uncommitted);
+        FetchRequest.Builder request = FetchRequest.newBuilder()
+                .setMaxBytes(1)
+                .setUntilEnd(true)
+                .setUncommitted(uncommitted)
+                .setWithLeaderEpochs(true);
         // Fetching at the end also returns the log start offset, and no records.
         positions.forEach((partition, from) -> {
             if (!from.hasOffset())
@@ -112,8 +121,8 @@ final class GroupReading {
     }
 
     /** The start offsets from the response to {@link #bounds}, without the partitions that failed. */
-    Map<TopicPartition, Long> beginnings(FetchResponse bounds) {
-        Map<TopicPartition, Long> beginnings = new LinkedHashMap<>();
+    Map<TopicPartition, EpochOffset> beginnings(FetchResponse bounds) {
+        Map<TopicPartition, EpochOffset> beginnings = new LinkedHashMap<>();
         for (PartitionRecords records : bounds.getPartitionsList()) {
             TopicPartition partition = new TopicPartition(records.getTopic(), records.getPartition());
             Start from = positions.get(partition);
@@ -122,20 +131,20 @@ final class GroupReading {
         return beginnings;
     }
 
-    private static long first(Start from, PartitionRecords records) {
-        if (from.hasEarliest()) return records.getLogStartOffset();
-        return records.getRecordsCount() > 0 ? records.getRecords(0).getOffset() : records.getNextOffset();
+    private static EpochOffset first(Start from, PartitionRecords records) {
+        long offset = from.hasEarliest() ? records.getLogStartOffset() : TopicCalls.firstOffset(records);
+        return new EpochOffset(offset, EpochOffset.after(records).epoch());
     }
 
-    void begin(Map<TopicPartition, Long> beginnings) {
+    void begin(Map<TopicPartition, EpochOffset> beginnings) {
         beginnings.forEach((partition, offset) -> positions.replace(partition, TopicCalls.at(offset)));
     }
 
     /** The next offset of each partition after these records. */
-    static Map<TopicPartition, Long> behind(FetchResponse records) {
-        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+    static Map<TopicPartition, EpochOffset> behind(FetchResponse records) {
+        Map<TopicPartition, EpochOffset> offsets = new LinkedHashMap<>();
         for (PartitionRecords each : records.getPartitionsList())
-            offsets.put(new TopicPartition(each.getTopic(), each.getPartition()), each.getNextOffset());
+            offsets.put(new TopicPartition(each.getTopic(), each.getPartition()), EpochOffset.after(each));
         return offsets;
     }
 
@@ -148,10 +157,20 @@ final class GroupReading {
                 .orElse("");
     }
 
-    static Map<TopicPartition, Long> offsets(CommitPositions commit) {
-        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-        for (Position position : commit.getPositionsList()) offsets.put(of(position), position.getOffset());
+    /** The commit's offsets, each with the client's epoch or else the one in which this member has read up to it. */
+    Map<TopicPartition, EpochOffset> offsets(CommitPositions commit) {
+        Map<TopicPartition, EpochOffset> offsets = new LinkedHashMap<>();
+        for (Position position : commit.getPositionsList())
+            offsets.put(
+                    of(position),
+                    position.hasLeaderEpoch() ? EpochOffset.of(position) : asRead(of(position), position.getOffset()));
         return offsets;
+    }
+
+    private EpochOffset asRead(TopicPartition partition, long offset) {
+        EpochOffset reached = position(partition);
+        if (offset > reached.offset()) reached = beforeLoss.getOrDefault(partition, reached);
+        return new EpochOffset(offset, offset <= reached.offset() ? reached.epoch() : EpochOffset.NO_EPOCH);
     }
 
     static Map<TopicPartition, String> notes(CommitPositions commit) {
@@ -176,10 +195,14 @@ final class GroupReading {
     Assigned assigned(int generation, String memberId) {
         Assigned.Builder assigned =
                 Assigned.newBuilder().setGeneration(generation).setMemberId(memberId);
-        positions.forEach((partition, from) -> assigned.addPartitions(Position.newBuilder()
-                .setTopic(partition.topic())
-                .setPartition(partition.partition())
-                .setOffset(from.getAtCase() == Start.AtCase.OFFSET ? from.getOffset() : NOT_KNOWN)));
+        for (TopicPartition partition : positions.keySet()) {
+            EpochOffset from = position(partition);
+            Position.Builder start = assigned.addPartitionsBuilder()
+                    .setTopic(partition.topic())
+                    .setPartition(partition.partition())
+                    .setOffset(from.offset());
+            if (from.hasEpoch()) start.setLeaderEpoch(from.epoch());
+        }
         return assigned.build();
     }
 
@@ -189,8 +212,10 @@ final class GroupReading {
 
     void open(ActorSystem<?> system) {
         if (positions.isEmpty()) return;
-        FetchRequest.Builder request =
-                FetchRequest.newBuilder().setMaxBytes(maxBytes).setUncommitted(uncommitted);
+        FetchRequest.Builder request = FetchRequest.newBuilder()
+                .setMaxBytes(maxBytes)
+                .setUncommitted(uncommitted)
+                .setWithLeaderEpochs(true);
         // An unresolved "latest" is sent as an invalid offset and retried, so nothing is read before its start is
         // committed.
         positions.forEach((partition, from) ->
@@ -212,9 +237,10 @@ final class GroupReading {
         if (now != null) now.cancel();
     }
 
-    private long position(TopicPartition partition) {
+    private EpochOffset position(TopicPartition partition) {
         Start from = positions.get(partition);
-        return from != null && from.hasOffset() ? from.getOffset() : NOT_KNOWN;
+        if (from == null || !from.hasOffset()) return new EpochOffset(NOT_KNOWN, EpochOffset.NO_EPOCH);
+        return new EpochOffset(from.getOffset(), from.hasLeaderEpoch() ? from.getLeaderEpoch() : EpochOffset.NO_EPOCH);
     }
 
     /** The part of a response that goes to the client, and whether no partition failed. */
@@ -230,12 +256,15 @@ final class GroupReading {
                 if (records.getError().getReason().equals(ErrorCode.OFFSET_OUT_OF_RANGE.name()))
                     positions.replace(partition, start);
                 else if (unreadable.tell(partition, records.getError()))
-                    good.addPartitions(records.toBuilder().setNextOffset(position(partition)));
+                    good.addPartitions(records.toBuilder()
+                            .setNextOffset(position(partition).offset()));
             } else {
                 unreadable.isReadable(partition);
                 // Report skipped offsets too, so that the client commits them and the group shows no false lag.
-                boolean hasMoved = position(partition) != records.getNextOffset();
-                positions.replace(partition, TopicCalls.at(records.getNextOffset()));
+                EpochOffset before = position(partition);
+                boolean hasMoved = before.offset() != records.getNextOffset();
+                if (TopicCalls.firstOffset(records) < before.offset()) beforeLoss.put(partition, before);
+                positions.replace(partition, TopicCalls.at(EpochOffset.after(records)));
                 if (records.getRecordsCount() > 0 || hasMoved) good.addPartitions(records);
             }
         }

@@ -18,6 +18,8 @@ import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.MetadataImage;
+import akkord.protocol.services.client.EpochOffset;
+import akkord.protocol.services.group.OffsetEpochs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,13 +38,13 @@ final class Membership {
 
     private static final String CLIENT = "grpc";
     private static final long AS_SET = -1;
-    private static final int NO_EPOCH = -1;
 
     /** Partitions in one message, which must not be large between nodes. */
     private static final int ASKED_AT_A_TIME = 500;
 
     private final GroupAccess groups;
     private final MetadataCache metadata;
+    private final OffsetEpochs epochs;
     private final RequestNumber.Series commits = new RequestNumber.Series();
     private final String group;
     private final @Nullable String instanceId;
@@ -62,6 +64,7 @@ final class Membership {
     Membership(ConsumeContext context, JoinConsumers join) {
         this.groups = context.groups();
         this.metadata = context.metadata();
+        this.epochs = new OffsetEpochs(context.fetch(), metadata);
         this.group = join.getGroup();
         this.instanceId = join.getInstanceId().isEmpty() ? null : join.getInstanceId();
         this.topics = List.copyOf(join.getTopicsList());
@@ -201,24 +204,38 @@ final class Membership {
         return ask(replyTo -> new GroupCommand.FetchOffsets(fetch, replyTo));
     }
 
-    CompletionStage<GroupReply.OffsetsCommitted> commit(int inGeneration, Map<TopicPartition, Long> positions) {
+    /** See {@link OffsetEpochs#withinEpochs}. */
+    CompletionStage<List<GroupReply.KnownOffset>> withinEpochs(List<GroupReply.KnownOffset> committed) {
+        return epochs.withinEpochs(committed);
+    }
+
+    CompletionStage<GroupReply.OffsetsCommitted> commit(int inGeneration, Map<TopicPartition, EpochOffset> positions) {
         return commit(inGeneration, positions, Map.of());
     }
 
     /** @param notes the metadata to store with the offsets */
     CompletionStage<GroupReply.OffsetsCommitted> commit(
-            int inGeneration, Map<TopicPartition, Long> positions, Map<TopicPartition, String> notes) {
+            int inGeneration, Map<TopicPartition, EpochOffset> positions, Map<TopicPartition, String> notes) {
         List<OffsetToCommit> offsets = new ArrayList<>();
-        positions.forEach((partition, offset) -> {
+        positions.forEach((partition, position) -> {
             TopicId topic = topicsRead.get(partition.topic());
             // a deleted topic has no offsets, and its name may belong to a new topic by now
             if (topic != null && metadata.image().topicNames().containsKey(topic))
                 offsets.add(new OffsetToCommit(
-                        partition, topic, offset, NO_EPOCH, notes.getOrDefault(partition, ""), AS_SET));
+                        partition,
+                        topic,
+                        position.offset(),
+                        position.epoch(),
+                        notes.getOrDefault(partition, ""),
+                        AS_SET));
         });
-        GroupRequest.CommitOffsets commit =
-                new GroupRequest.CommitOffsets(memberId, instanceId, inGeneration, offsets).numbered(commits.next());
-        return ask(replyTo -> new GroupCommand.CommitOffsets(commit, replyTo));
+        String member = memberId;
+        RequestNumber number = commits.next();
+        return epochs.withEpochs(offsets).thenCompose(withEpochs -> {
+            GroupRequest.CommitOffsets commit =
+                    new GroupRequest.CommitOffsets(member, instanceId, inGeneration, withEpochs).numbered(number);
+            return ask(replyTo -> new GroupCommand.CommitOffsets(commit, replyTo));
+        });
     }
 
     /**
@@ -226,9 +243,9 @@ final class Membership {
      *
      * @return the first refusal, or null on success
      */
-    CompletionStage<@Nullable Refusal> begin(Map<TopicPartition, Long> positions) {
+    CompletionStage<@Nullable Refusal> begin(Map<TopicPartition, EpochOffset> positions) {
         CompletionStage<@Nullable Refusal> done = CompletableFuture.completedFuture(null);
-        Map<TopicPartition, Long> some = new HashMap<>();
+        Map<TopicPartition, EpochOffset> some = new HashMap<>();
         for (var position : positions.entrySet()) {
             some.put(position.getKey(), position.getValue());
             if (some.size() < ASKED_AT_A_TIME) continue;
@@ -239,7 +256,7 @@ final class Membership {
     }
 
     private CompletionStage<@Nullable Refusal> begin(
-            CompletionStage<@Nullable Refusal> before, Map<TopicPartition, Long> positions) {
+            CompletionStage<@Nullable Refusal> before, Map<TopicPartition, EpochOffset> positions) {
         return before.thenCompose(why -> why != null
                 ? CompletableFuture.completedFuture(why)
                 : commit(generation, positions).thenApply(kept -> kept.refusals().stream()

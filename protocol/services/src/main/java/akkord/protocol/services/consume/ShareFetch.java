@@ -100,8 +100,7 @@ final class ShareFetch {
         if (records.hasError())
             throw new CompletionException(
                     new IllegalStateException(records.getError().getMessage()));
-        if (records.getRecordsCount() > 0) return records.getRecords(0).getOffset();
-        return records.hasSkippedOffset() ? records.getSkippedOffset() : records.getNextOffset();
+        return TopicCalls.firstOffset(records);
     }
 
     /** Fetches from the first range's start to about the last range's end. The result may carry an error. */

@@ -129,7 +129,7 @@ final class FetchReads {
                 PartitionFetch fetch = request.getPartitions(i);
                 TopicPartition partition = new TopicPartition(fetch.getTopic(), fetch.getPartition());
                 FetchPosition nowhere = new FetchPosition(
-                        partition, TopicId.ZERO, -1, -1, Long.MAX_VALUE, isolation, RecordForm.of(request));
+                        partition, TopicId.ZERO, -1, Long.MAX_VALUE, isolation, RecordForm.of(request));
                 refused.add(PartitionReader.refused(nowhere, refusal.refusal()));
             }
         }

@@ -98,13 +98,34 @@ final class PartitionReader {
         LocalPartition local = led.partition(partition);
         PartitionView view = local.view();
         if (untilEnd || fetch.getStart().hasLatest() || fetch.getStart().hasTimestampMs()) checkConfirmed(local, view);
-        return LogAnswer.whenReady(local, () -> offset(fetch.getStart(), view, isolation.end(view)), executor)
+        Start start = fetch.getStart();
+        long end = untilEnd ? isolation.end(view) : Long.MAX_VALUE;
+        return LogAnswer.whenReady(
+                        local,
+                        () -> {
+                            long offset = offset(start, view, isolation.end(view));
+                            return new FetchPosition(
+                                            partition,
+                                            view.topicId(),
+                                            offset,
+                                            epoch(start),
+                                            offset,
+                                            end,
+                                            isolation,
+                                            form)
+                                    .inEpochOf(view);
+                        },
+                        executor)
                 .thenApply(answer -> {
-                    long offset = answer.orRefuse(partition);
-                    checkRange(local, offset, view);
-                    long end = untilEnd ? isolation.end(view) : Long.MAX_VALUE;
-                    return new FetchPosition(partition, view.topicId(), offset, offset, end, isolation, form);
+                    FetchPosition position = answer.orRefuse(partition);
+                    checkRange(local, position.offset(), view);
+                    return position;
                 });
+    }
+
+    private static int epoch(Start start) {
+        if (!start.hasLeaderEpoch()) return FetchPosition.WITHOUT_EPOCHS;
+        return start.hasOffset() ? start.getLeaderEpoch() : -1;
     }
 
     /**
@@ -138,10 +159,7 @@ final class PartitionReader {
             if (view == null) return Optional.empty();
             long end = isolation.end(view);
             PartitionRead read = read(
-                    new FetchPosition(partition, view.topicId(), end, end, end, isolation, form),
-                    0,
-                    false,
-                    bytes -> {});
+                    new FetchPosition(partition, view.topicId(), end, end, isolation, form), 0, false, bytes -> {});
             if (read.refusal() != null || read.records() == null) return Optional.empty();
             response.addPartitions(read.records());
         }
@@ -194,9 +212,10 @@ final class PartitionReader {
     }
 
     private PartitionRead read(
-            FetchPosition from, LocalPartition local, int bytesMax, boolean atLeastOneBatch, IntConsumer reserve)
+            FetchPosition before, LocalPartition local, int bytesMax, boolean atLeastOneBatch, IntConsumer reserve)
             throws IOException {
         PartitionView view = local.view();
+        FetchPosition from = before.inEpochOf(view);
         checkRange(local, from.offset(), view);
         PartitionRead.WaitOn waitOn = new PartitionRead.WaitOn(local, view, null);
         long below = Math.min(from.isolation().end(view), from.end());
@@ -228,7 +247,8 @@ final class PartitionReader {
                 .setLogStartOffset(view.logStartOffset())
                 .setHighWatermark(view.highWatermark())
                 .setLastStableOffset(view.lastStableOffset());
-        if (from.form().withLeaderEpochs()) records.setLeaderEpoch(view.leaderEpoch());
+        if (from.form().withLeaderEpochs() || from.leaderEpoch() != FetchPosition.WITHOUT_EPOCHS)
+            records.setLeaderEpoch(view.leaderEpoch());
         return records;
     }
 

@@ -36,6 +36,7 @@ import akkord.protocol.grpc.v1.SetGroupOffsetsResponse;
 import akkord.protocol.metadata.MetadataCache;
 import akkord.protocol.metadata.TopicImage;
 import akkord.protocol.partition.LocalPartition;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.common.LocalLeaders;
 import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.share.ShareReply;
@@ -55,18 +56,20 @@ import org.jspecify.annotations.Nullable;
 public final class GroupsService implements Groups {
 
     private static final int FROM_OUTSIDE = -1;
-    private static final int NO_EPOCH = -1;
     private static final long AS_SET = -1;
 
     private final MetadataCache metadata;
     private final GroupAccess groups;
     private final ShareOffsets shares;
     private final LocalLeaders led;
+    private final OffsetEpochs epochs;
 
     /** Orders the commits of clients that send no number by their arrival at this node. */
     private final RequestNumber.Series arrivals = new RequestNumber.Series();
 
-    public GroupsService(GroupAccess groups, ShareOffsets shares, MetadataCache metadata, LocalLeaders led) {
+    public GroupsService(
+            GroupAccess groups, ShareOffsets shares, MetadataCache metadata, LocalLeaders led, OffsetEpochs epochs) {
+        this.epochs = epochs;
         this.metadata = metadata;
         this.groups = groups;
         this.shares = shares;
@@ -198,9 +201,9 @@ public final class GroupsService implements Groups {
     }
 
     private GroupOffset offset(GroupReply.KnownOffset known) {
-        return offset(known.partition(), known.offset())
-                .setMetadata(known.metadata())
-                .build();
+        GroupOffset.Builder offset = offset(known.partition(), known.offset()).setMetadata(known.metadata());
+        if (known.leaderEpoch() >= 0) offset.setLeaderEpoch(known.leaderEpoch());
+        return offset.build();
     }
 
     private GroupOffset.Builder offset(TopicPartition partition, long at) {
@@ -218,16 +221,23 @@ public final class GroupsService implements Groups {
         String name = GroupName.checked(in.getName());
         List<OffsetToCommit> offsets = new ArrayList<>();
         for (NewGroupOffset offset : in.getOffsetsList())
-            offsets.add(toCommit(offset.getTopic(), offset.getPartition(), offset.getOffset(), offset.getMetadata()));
+            offsets.add(toCommit(
+                    offset.getTopic(),
+                    offset.getPartition(),
+                    new EpochOffset(
+                            offset.getOffset(),
+                            offset.hasLeaderEpoch() ? offset.getLeaderEpoch() : EpochOffset.NO_EPOCH),
+                    offset.getMetadata()));
         RequestNumber ofClient = RequestNumber.of(in.getSender(), in.getSequence());
         RequestNumber number = ofClient != null ? ofClient : arrivals.next();
         // Of two concurrent calls without numbers either may come last, so the overtaken one has succeeded.
         Predicate<Refusal> fails = why -> ofClient != null || why.code() != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
-        return groups.<GroupReply.Described>ask(name, GroupCommand.Describe::new)
-                .thenCompose(group -> unchanged(name, group, in.getIfRevision()))
-                .thenCompose(group -> group.type() == GroupType.SHARE
-                        ? start(name, offsets, ofClient)
-                        : commit(name, offsets, number, fails));
+        return epochs.withEpochs(offsets)
+                .thenCompose(withEpochs -> groups.<GroupReply.Described>ask(name, GroupCommand.Describe::new)
+                        .thenCompose(group -> unchanged(name, group, in.getIfRevision()))
+                        .thenCompose(group -> group.type() == GroupType.SHARE
+                                ? start(name, offsets, ofClient)
+                                : commit(name, withEpochs, number, fails)));
     }
 
     /** Fails if the group has another revision. One with members passes, so that its coordinator gives the reason. */
@@ -278,7 +288,8 @@ public final class GroupsService implements Groups {
     }
 
     /** Builds the coordinator's form of an offset; throws {@link RefusedException} if there is no such partition. */
-    public OffsetToCommit toCommit(String name, int partition, long offset, String note) {
+    public OffsetToCommit toCommit(String name, int partition, EpochOffset position, String note) {
+        long offset = position.offset();
         TopicImage topic = led.topic(name);
         if (partition < 0 || partition >= topic.partitions().size())
             throw new RefusedException(
@@ -287,7 +298,7 @@ public final class GroupsService implements Groups {
                             + " partitions, so none of number " + partition);
         if (offset < 0) throw new RefusedException(ErrorCode.INVALID_REQUEST, "an offset is not below zero: " + offset);
         return new OffsetToCommit(
-                new TopicPartition(topic.name(), partition), topic.id(), offset, NO_EPOCH, note, AS_SET);
+                new TopicPartition(topic.name(), partition), topic.id(), offset, position.epoch(), note, AS_SET);
     }
 
     @Override

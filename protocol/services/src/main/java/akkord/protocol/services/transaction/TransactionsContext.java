@@ -7,6 +7,7 @@ import akkord.protocol.group.GroupAccess;
 import akkord.protocol.group.GroupRequest.OffsetToCommit;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.services.group.OffsetEpochs;
 import akkord.protocol.transaction.TransactionAccess;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,7 @@ public record TransactionsContext(
         GroupAccess groups,
         MetadataCache metadata,
         Function<Position, OffsetToCommit> offsets,
+        OffsetEpochs epochs,
         TransactionsSettings settings) {
 
     /** In order; topics that were deleted have no name. */

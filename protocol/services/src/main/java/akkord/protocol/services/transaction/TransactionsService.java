@@ -108,6 +108,16 @@ public final class TransactionsService implements Transactions {
         List<OffsetToCommit> offsets =
                 in.getPositionsList().stream().map(context.offsets()).toList();
         if (offsets.isEmpty()) throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request has no positions");
+        return context.epochs()
+                .withEpochs(offsets)
+                .thenCompose(withEpochs -> commitOffsets(in, position, group, withEpochs));
+    }
+
+    private CompletionStage<CommitTransactionOffsetsResponse> commitOffsets(
+            CommitTransactionOffsetsRequest in,
+            TransactionPosition position,
+            String group,
+            List<OffsetToCommit> offsets) {
         boolean isMember = !in.getMemberId().isEmpty();
         GroupRequest.CommitOffsets commit = new GroupRequest.CommitOffsets(
                 in.getMemberId(),

@@ -40,6 +40,7 @@ import akkord.protocol.services.backup.BackupContext;
 import akkord.protocol.services.backup.BackupsService;
 import akkord.protocol.services.balance.BalanceService;
 import akkord.protocol.services.client.Clients;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.cluster.ClusterService;
 import akkord.protocol.services.cluster.FolderCalls;
 import akkord.protocol.services.cluster.NodeConfigCalls;
@@ -113,7 +114,8 @@ public final class CoreServices implements ServiceModule {
         system = parts.system;
         context = parts.context;
         this.queues = queues;
-        groups = new GroupsService(context.groups(), context.shareOffsets(), context.metadata(), context.leaders());
+        groups = new GroupsService(
+                context.groups(), context.shareOffsets(), context.metadata(), context.leaders(), parts.offsetEpochs);
         monitor = newMonitor();
         backups = newBackups();
     }
@@ -122,7 +124,7 @@ public final class CoreServices implements ServiceModule {
     public OwnServices collect(ServiceModule... others) {
         List<ServiceModule> all =
                 Stream.concat(Stream.of(this, queues), Stream.of(others)).toList();
-        Clients clients = new Clients(system, queues::queues, queues);
+        Clients clients = new Clients(system, context.metadata(), queues::queues, queues);
         return new OwnServices(system, context, all, parts.guards, clients, parts.produce, parts.ownFetch);
     }
 
@@ -229,6 +231,7 @@ public final class CoreServices implements ServiceModule {
                         context.partitions(),
                         context.leaders(),
                         context.groups(),
+                        parts.offsetEpochs,
                         context.shareOffsets(),
                         context.transactions(),
                         context.queues(),
@@ -271,7 +274,8 @@ public final class CoreServices implements ServiceModule {
                 context.groups(),
                 context.metadata(),
                 position -> groups.toCommit(
-                        position.getTopic(), position.getPartition(), position.getOffset(), position.getMetadata()),
+                        position.getTopic(), position.getPartition(), EpochOffset.of(position), position.getMetadata()),
+                parts.offsetEpochs,
                 settings);
         return new TransactionsService(
                 inside, new OpenTransactions(context.peers(system), context.leaders(), context.transactions()));

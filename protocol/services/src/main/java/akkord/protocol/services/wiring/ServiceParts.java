@@ -10,6 +10,7 @@ import akkord.protocol.security.admin.SecurityAdmin;
 import akkord.protocol.services.access.GuardContext;
 import akkord.protocol.services.common.TopicConfigs;
 import akkord.protocol.services.fetch.RemoteFetch;
+import akkord.protocol.services.group.OffsetEpochs;
 import akkord.protocol.services.node.DoorContext;
 import akkord.protocol.services.node.OwnServices;
 import akkord.protocol.services.node.ServiceSettings;
@@ -34,6 +35,7 @@ public final class ServiceParts {
     public final SecurityAdmin securityAdmin;
     public final AuditTopic auditTopic;
     public final GuardContext guards;
+    public final OffsetEpochs offsetEpochs;
 
     /** The services of all modules, for a service that calls others. Not available until all modules are built. */
     public final Supplier<OwnServices> collected;
@@ -56,6 +58,7 @@ public final class ServiceParts {
                 system, leaders::fetch, context.metadata(), context.leaders(), settings.fetch(), Pool.IN_FLIGHT);
         ownFetch = new RemoteFetch(
                 system, leaders::ownFetch, context.metadata(), context.leaders(), settings.fetch(), Pool.OWN_READS);
+        offsetEpochs = new OffsetEpochs(ownFetch, context.metadata());
         leaders.serveEnds(ownFetch);
         ownFetch.remoteTails().serve();
         writing = new ProduceContext(

@@ -84,7 +84,8 @@ class TopicTailTest {
                 MemoryBudget.unlimited(),
                 "t",
                 Set.of(),
-                new StreamPosition("id"));
+                new StreamPosition("id"),
+                true);
 
         List<Integer> read = Source.completionStageSource(tail.fromPosition(TOPIC))
                 .collectType(TailEvent.Fetched.class)

@@ -7,22 +7,26 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.domain.TopicId;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.GroupReply.KnownOffset;
+import akkord.protocol.grpc.v1.CommitPositions;
 import akkord.protocol.grpc.v1.Fetch;
 import akkord.protocol.grpc.v1.FetchRequest;
 import akkord.protocol.grpc.v1.FetchResponse;
 import akkord.protocol.grpc.v1.Latest;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.Start;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.PartitionImage;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.services.client.EpochOffset;
+import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Where a member stands when the topic that it reads is deleted and made anew. */
+/** Where a member stands when the topic that it reads is deleted and made anew, or loses records. */
 class GroupReadingTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -44,7 +48,8 @@ class GroupReadingTest {
     }
 
     private Map<TopicPartition, Long> beginnings() {
-        return reading.beginnings(reading.bounds().toCompletableFuture().join());
+        return Maps.transformValues(
+                reading.beginnings(reading.bounds().toCompletableFuture().join()), EpochOffset::offset);
     }
 
     @Test
@@ -64,6 +69,35 @@ class GroupReadingTest {
         assertThat(beginnings()).containsEntry(PARTITION, 2L);
         assertThat(reading.isMadeAnew(image(NEW))).isFalse();
         assertThat(reading.topics()).containsEntry("t", NEW);
+    }
+
+    @Test
+    void aCommitWithoutAnEpochGetsTheOneInWhichTheMemberHasReadThatFar() {
+        assigned(List.of(new KnownOffset(PARTITION, FORMER, 5, 1, "")), image(FORMER));
+        assertThat(commit(5)).isEqualTo(new EpochOffset(5, 1));
+        readUpTo(40, 2);
+        assertThat(commit(30)).isEqualTo(new EpochOffset(30, 2));
+
+        readUpTo(20, 4);
+        assertThat(commit(20)).isEqualTo(new EpochOffset(20, 4));
+        assertThat(commit(40)).as("a late commit of records that are lost").isEqualTo(new EpochOffset(40, 2));
+        assertThat(commit(41).hasEpoch()).as("beyond all that it has read").isFalse();
+    }
+
+    private void readUpTo(long offset, int leaderEpoch) {
+        reading.take(FetchResponse.newBuilder()
+                .addPartitions(PartitionRecords.newBuilder()
+                        .setTopic("t")
+                        .setNextOffset(offset)
+                        .setLeaderEpoch(leaderEpoch))
+                .build());
+    }
+
+    private EpochOffset commit(long offset) {
+        return reading.offsets(CommitPositions.newBuilder()
+                        .addPositions(Position.newBuilder().setTopic("t").setOffset(offset))
+                        .build())
+                .get(PARTITION);
     }
 
     /** Logs that begin at 2 and end at 9. */

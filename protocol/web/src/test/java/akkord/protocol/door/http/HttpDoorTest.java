@@ -50,6 +50,7 @@ class HttpDoorTest {
     private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
     private final Clients clients = new Clients(
             KIT.system(),
+            null,
             services -> {
                 throw new UnsupportedOperationException("these routes use no queue");
             },

@@ -114,17 +114,15 @@ final class GroupReader implements TopicReader.Member {
         CommitPositions.Builder commit = CommitPositions.newBuilder().setGeneration(generation);
         for (Position given : assigned.getPartitionsList()) {
             long end = printer.unconfirmed().end(given.getPartition());
-            if (end > given.getOffset()) commit.addPositions(position(given.getPartition(), end));
+            if (end > given.getOffset())
+                commit.addPositions(position(given.getPartition(), end)
+                        .setLeaderEpoch(printer.unconfirmed().epoch(given.getPartition())));
         }
         say(commit.build());
     }
 
-    private Position position(int partition, long offset) {
-        return Position.newBuilder()
-                .setTopic(topic)
-                .setPartition(partition)
-                .setOffset(offset)
-                .build();
+    private Position.Builder position(int partition, long offset) {
+        return Position.newBuilder().setTopic(topic).setPartition(partition).setOffset(offset);
     }
 
     private void say(CommitPositions commit) {

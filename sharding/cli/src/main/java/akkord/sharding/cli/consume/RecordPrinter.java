@@ -42,6 +42,7 @@ final class RecordPrinter {
     private final Map<Integer, String> unreadable = new TreeMap<>();
     private final Map<Integer, Long> printed = new TreeMap<>();
     private final Map<Integer, Long> next = new TreeMap<>();
+    private final Map<Integer, Integer> leaderEpochs = new TreeMap<>();
     private final Map<Integer, WaitingRecords.Backlog> backlogs = new TreeMap<>();
     private final UnconfirmedOffsets unconfirmed = new UnconfirmedOffsets();
 
@@ -123,9 +124,15 @@ final class RecordPrinter {
         return next;
     }
 
+    /** The leader epoch of a partition's position, or -1. */
+    int leaderEpoch(int partition) {
+        return leaderEpochs.getOrDefault(partition, -1);
+    }
+
     /** Clears the positions, because the topic was recreated. */
     void forgetPositions() {
         next.clear();
+        leaderEpochs.clear();
         unconfirmed.clear();
     }
 
@@ -209,9 +216,12 @@ final class RecordPrinter {
                 unreadable.put(part.getPartition(), part.getError().getMessage());
             else unreadable.remove(part.getPartition());
             noteBacklog(part);
+            if (!isMember && part.hasLeaderEpoch()) noteEpoch(part);
             RecordDecoder.Cursor decoded = decoder.over(part.getTopic(), part.getRecordsList());
             for (int index = 0; index < part.getRecordsCount(); index++) {
                 FetchedRecord record = part.getRecords(index);
+                if (isMember && part.hasLeaderEpoch())
+                    unconfirmed.noteEpoch(part.getPartition(), record.getOffset(), record.getLeaderEpoch());
                 if (isMember && unconfirmed.contains(part.getPartition(), record.getOffset())) {
                     printed.put(part.getPartition(), record.getOffset() + 1);
                     continue;
@@ -234,6 +244,19 @@ final class RecordPrinter {
                 (isMember ? printed : next).merge(part.getPartition(), part.getNextOffset(), Math::max);
         }
         return !isFull();
+    }
+
+    /** Takes the response's epoch, and moves the position back if the response begins below it. */
+    private void noteEpoch(PartitionRecords part) {
+        int partition = part.getPartition();
+        leaderEpochs.put(partition, part.getLeaderEpoch());
+        long first = part.getRecordsCount() > 0 ? part.getRecords(0).getOffset() : part.getNextOffset();
+        long before = next.getOrDefault(partition, first);
+        if (first >= before) return;
+        next.put(partition, first);
+        tell(
+                partition,
+                "it was read up to offset " + before + ", but records were lost. Going on at offset " + first + ".");
     }
 
     private void noteBacklog(PartitionRecords part) {

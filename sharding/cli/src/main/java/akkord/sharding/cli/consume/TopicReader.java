@@ -182,7 +182,7 @@ final class TopicReader {
                 request.addPartitions(PartitionFetch.newBuilder()
                         .setTopic(topic)
                         .setPartition(partition.getPartition())
-                        .setStart(startOf(partition)));
+                        .setStart(withEpoch(startOf(partition), partition.getPartition())));
         }
         begun = true;
         return request.build();
@@ -204,6 +204,15 @@ final class TopicReader {
         if (follow && from.hasOffset() && isIn(partition, from.getOffset()))
             printer.positions().put(number, from.getOffset());
         return from;
+    }
+
+    /** A reader that follows passes its leader epoch, so that it skips nothing if the log loses records and grows again. */
+    private Start withEpoch(Start from, int partition) {
+        return follow
+                ? from.toBuilder()
+                        .setLeaderEpoch(printer.leaderEpoch(partition))
+                        .build()
+                : from;
     }
 
     private static Start at(long offset) {

@@ -10,6 +10,20 @@ final class UnconfirmedOffsets {
     /** By partition, maps the first offset of a range to its exclusive end. */
     private final Map<Integer, TreeMap<Long, Long>> ranges = new HashMap<>();
 
+    /** By partition, the leader epoch in which the latest of those records was written. */
+    private final Map<Integer, Integer> epochs = new HashMap<>();
+
+    /** Call before a record is printed. One of a later epoch shows that the log has lost the printed records from its offset on. */
+    void noteEpoch(int partition, long offset, int leaderEpoch) {
+        if (leaderEpoch > epochs.getOrDefault(partition, leaderEpoch)) confirm(partition, offset, Long.MAX_VALUE);
+        epochs.merge(partition, leaderEpoch, Math::max);
+    }
+
+    /** The leader epoch of {@link #end}, or -1. */
+    int epoch(int partition) {
+        return epochs.getOrDefault(partition, -1);
+    }
+
     void add(int partition, long offset) {
         TreeMap<Long, Long> known = ranges.computeIfAbsent(partition, number -> new TreeMap<>());
         Map.Entry<Long, Long> before = known.floorEntry(offset);
@@ -48,5 +62,6 @@ final class UnconfirmedOffsets {
 
     void clear() {
         ranges.clear();
+        epochs.clear();
     }
 }

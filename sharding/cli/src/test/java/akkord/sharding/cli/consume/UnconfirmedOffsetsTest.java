@@ -11,6 +11,21 @@ class UnconfirmedOffsetsTest {
     private static final int OFFSETS = 40;
 
     @Test
+    void aRecordOfALaterEpochAtAPrintedOffsetIsNotTakenForThePrintedOne() {
+        UnconfirmedOffsets ranges = new UnconfirmedOffsets();
+        for (long offset = 0; offset < 10; offset++) {
+            ranges.noteEpoch(1, offset, 3);
+            ranges.add(1, offset);
+        }
+        ranges.noteEpoch(1, 4, 3);
+        assertThat(ranges.contains(1, 4)).as("the same record again").isTrue();
+
+        ranges.noteEpoch(1, 5, 4);
+        assertThat(ranges.contains(1, 5)).isFalse();
+        assertThat(ranges.end(1)).isEqualTo(5);
+    }
+
+    @Test
     void itKnowsEveryOffsetThatWasAddedAndNotConfirmed() {
         long seed = Long.getLong("seed", System.nanoTime());
         Random random = new Random(seed);

@@ -30,6 +30,7 @@ final class Feed {
     private static final int BATCH_BYTES = 2 << 20;
 
     static final int BATCH_MILLIS = 200;
+    private static final int NO_EPOCH = -1;
     private static final int BATCH_BYTES_MIN = 64 << 10;
     /** The process's queries that do not wait for input. Their batches share a part of the heap. */
     static final AtomicInteger BUSY_QUERIES = new AtomicInteger();
@@ -38,6 +39,9 @@ final class Feed {
     private final String topic;
     private final String topicId;
     private final List<Long> positions;
+    /** By partition: the leader epoch of its position, where it is known. */
+    private final Map<Integer, Integer> epochs = new HashMap<>();
+
     private List<OffsetSpan> ends = List.of();
     private List<OffsetSpan> earlierEnds = List.of();
     private final List<PartitionRecords> skipped = new ArrayList<>();
@@ -56,6 +60,13 @@ final class Feed {
     /** By partition: the next offset to read. */
     List<Long> positions() {
         return Collections.unmodifiableList(positions);
+    }
+
+    /** By partition: the leader epoch of its position, or -1. */
+    List<Integer> leaderEpochs() {
+        return IntStream.range(0, positions.size())
+                .mapToObj(partition -> epochs.getOrDefault(partition, NO_EPOCH))
+                .toList();
     }
 
     /** The offsets that were deleted before they were read or replayed, since the last call. */
@@ -77,7 +88,7 @@ final class Feed {
         skipped.clear();
     }
 
-    /** The offsets that were read and are now beyond their log's end, as after an unclean election, since the last call. */
+    /** The offsets that were read and that their log has lost, as in an unclean election, since the last call. */
     long takeTruncated() {
         long offsets = truncated;
         truncated = 0;
@@ -92,6 +103,57 @@ final class Feed {
                         ? Math.min(offsets.get(partition), ends.get(partition).getBelow())
                         : offsets.get(partition))
                 .toList();
+    }
+
+    /**
+     * Returns the offsets of a checkpoint, each lowered to the end of its leader epoch if the log has lost records. Moves the positions
+     * back as far, and waits for leaders if it must.
+     */
+    List<Long> withinEpochs(List<Long> offsets, List<Integer> leaderEpochs) {
+        List<Long> lowered = new ArrayList<>(offsets);
+        FetchRequest.Builder request = request().setMaxBytes(1).setUncommitted(true);
+        for (int partition = 0; partition < Math.min(offsets.size(), leaderEpochs.size()); partition++) {
+            if (leaderEpochs.get(partition) < 0) continue;
+            epochs.put(partition, leaderEpochs.get(partition));
+            request.addPartitions(at(partition, offsets.get(partition)));
+        }
+        for (PartitionRecords answer : answersInRange(request)) {
+            int partition = answer.getPartition();
+            long offset = Math.min(offsets.get(partition), firstOffset(answer));
+            truncated += offsets.get(partition) - offset;
+            lowered.set(partition, offset);
+            if (offset < offsets.get(partition)) positions.set(partition, Math.min(positions.get(partition), offset));
+            if (answer.hasLeaderEpoch()) epochs.put(partition, answer.getLeaderEpoch());
+        }
+        return lowered;
+    }
+
+    /** Repeats the fetch until each partition has answered or is out of range. */
+    private List<PartitionRecords> answersInRange(FetchRequest.Builder request) {
+        while (request.getPartitionsCount() > 0) {
+            try {
+                List<PartitionRecords> answers = link.call(
+                                NodeCall.newBuilder().setFetch(request), FetchResponse.parser())
+                        .getPartitionsList();
+                for (PartitionRecords answer : answers)
+                    if (answer.hasError() && !isOutOfRange(SessionLink.failure(answer.getError())))
+                        throw SessionLink.failure(answer.getError());
+                return answers.stream().filter(answer -> !answer.hasError()).toList();
+            } catch (SqlFailure failure) {
+                if (isOutOfRange(failure)) break;
+                waitIfTransient(failure);
+            }
+        }
+        return List.of();
+    }
+
+    private static boolean isOutOfRange(SqlFailure failure) {
+        return failure.state() == SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE;
+    }
+
+    private static long firstOffset(PartitionRecords answer) {
+        if (answer.getRecordsCount() > 0) return answer.getRecords(0).getOffset();
+        return answer.hasSkippedOffset() ? answer.getSkippedOffset() : answer.getNextOffset();
     }
 
     /** For the records that a replay has not found again. Those before the log's start are already counted. */
@@ -219,8 +281,7 @@ final class Feed {
                 .mapToObj(step -> (first + step) % positions.size())
                 .filter(partition -> positions.get(partition) < limit.applyAsLong(partition))
                 .sorted(Comparator.comparingLong(order::applyAsLong))
-                .forEach(partition ->
-                        request.addPartitions(from(partition, Start.newBuilder().setOffset(positions.get(partition)))));
+                .forEach(partition -> request.addPartitions(at(partition, positions.get(partition))));
         List<PartitionRecords> answers = List.of();
         try {
             answers = link.call(NodeCall.newBuilder().setFetch(request), FetchResponse.parser())
@@ -246,6 +307,8 @@ final class Feed {
     }
 
     private void take(PartitionRecords answer, long limit, List<PartitionRecords> batch) {
+        truncated += Math.max(0, positions.get(answer.getPartition()) - firstOffset(answer));
+        epochs.put(answer.getPartition(), answer.hasLeaderEpoch() ? answer.getLeaderEpoch() : NO_EPOCH);
         positions.set(answer.getPartition(), Math.min(limit, answer.getNextOffset()));
         if (answer.hasSkippedOffset() && answer.getSkippedOffset() < limit)
             skipped.add(answer.toBuilder().clearRecords().build());
@@ -262,7 +325,7 @@ final class Feed {
 
     /** A position that is out of range moves to the log's start or end. */
     private void recover(SqlFailure failure) {
-        if (failure.state() != SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE) waitIfTransient(failure);
+        if (!isOutOfRange(failure)) waitIfTransient(failure);
         else {
             long before = deleted + truncated;
             if (!refresh()) return;
@@ -277,6 +340,12 @@ final class Feed {
         if (failure.state() != SqlState.SYSTEM_ERROR && failure.state() != SqlState.INSUFFICIENT_RESOURCES)
             throw failure;
         link.pause(BATCH_MILLIS);
+    }
+
+    private PartitionFetch.Builder at(int partition, long offset) {
+        return from(
+                partition,
+                Start.newBuilder().setOffset(offset).setLeaderEpoch(epochs.getOrDefault(partition, NO_EPOCH)));
     }
 
     private PartitionFetch.Builder from(int partition, Start.Builder start) {

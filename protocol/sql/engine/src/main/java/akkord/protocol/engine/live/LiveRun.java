@@ -351,7 +351,8 @@ final class LiveRun {
         /** Rebuilds the open windows. A record that has counted so far and is no longer usable, as after ALTER, is skipped now. */
         void replay() {
             while (!feed.refresh()) continue;
-            List<Long> readBelow = feed.withinLogs(position.getReadBelowList());
+            List<Long> readBelow =
+                    feed.withinLogs(feed.withinEpochs(position.getReadBelowList(), position.getLeaderEpochsList()));
             Set<Position> skippedBefore = feed.hasReached(readBelow) || checkpoint.getKeptRecords() == 0
                     ? Set.of()
                     : errors.skippedSince(
@@ -417,10 +418,12 @@ final class LiveRun {
             position.clearReadBelow()
                     .addAllReadBelow(feed.positions())
                     .clearReplayFrom()
-                    .addAllReplayFrom(feed.positions());
+                    .addAllReplayFrom(feed.positions())
+                    .clearLeaderEpochs()
+                    .addAllLeaderEpochs(feed.leaderEpochs());
             progress.ifPresent(windows -> windows.addTo(position));
             remark("come too late for a window (the option lateness)", position.getLate() - late);
-            return feed.offsetsRead() > before;
+            return feed.offsetsRead() != before || !batch.isEmpty();
         }
 
         /** A window whose result fails must not take along the others that close in the same step. */

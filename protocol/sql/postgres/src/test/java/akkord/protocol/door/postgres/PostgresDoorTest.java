@@ -107,7 +107,7 @@ class PostgresDoorTest {
         GuardContext guards = new GuardContext(
                 Authorizer.NONE, QuotaLedger.NONE, empty, Runnable::run, Duration.ofSeconds(1), Duration.ZERO);
         NodeServices services = new NodeServices(
-                system, DoorSecurity.OPEN, List.of(sql), guards, new Clients(system, null, null), null);
+                system, DoorSecurity.OPEN, List.of(sql), guards, new Clients(system, null, null, null), null);
         var binding = new DoorPort.Binding(
                 ListenerUrl.likeGrpc("127.0.0.1", port),
                 new InetSocketAddress("127.0.0.1", port),

@@ -15,6 +15,7 @@ import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.grpc.v1.TopicSummary;
 import akkord.protocol.memory.AssignmentMemory;
 import akkord.protocol.memory.NodeMemory;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.HeldRecords;
 import akkord.protocol.services.client.TopicCalls;
 import akkord.protocol.services.client.TopicCalls.Bounds;
@@ -317,8 +318,8 @@ final class ConsumerInstance {
                 || withoutPosition().isEmpty()) return DONE;
         CompletionStage<Void> begun = new GroupOffsets(topics.services(), options.group())
                 .committed()
-                .thenAccept(all ->
-                        all.forEach((partition, offset) -> positions.beginAtCommitted(partition, offset.getOffset())));
+                .thenAccept(all -> all.forEach(
+                        (partition, offset) -> positions.beginAtCommitted(partition, EpochOffset.of(offset))));
         if (options.reset().kind() == OffsetReset.Kind.NONE) return begun;
         return begun.thenCompose(done -> options.reset().kind() == OffsetReset.Kind.LATEST
                         ? topics.knownBounds(withoutPosition())
@@ -358,8 +359,8 @@ final class ConsumerInstance {
                 .setMaxBytes(share.readable(poll.bytesMax()))
                 .setMaxWaitMs((int) waitMillis);
         readable()
-                .forEach((partition, offset) ->
-                        request.addPartitions(TopicCalls.from(partition, TopicCalls.at(offset))));
+                .forEach((partition, offset) -> request.addPartitions(
+                        TopicCalls.from(partition, TopicCalls.at(positions.withEpoch(partition, offset)))));
         if (request.getPartitionsCount() == 0 || !share.mayRead()) return pause();
         return poll.topics()
                 .fetch(request)
@@ -440,7 +441,7 @@ final class ConsumerInstance {
         if (membership != null) return membership.commit(wanted.get());
         return rewindReplaced(topics).thenApply(checked -> wanted.get()).thenCompose(commit -> new GroupOffsets(
                         topics.services(), options.group())
-                .commit(commit)
+                .commit(commit, positions)
                 .thenRun(() -> positions.committed(commit.offsets())));
     }
 

@@ -4,6 +4,7 @@ import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.grpc.v1.FetchedRecord;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.HeldRecords;
 import akkord.protocol.services.client.TopicCalls;
 import java.util.ArrayList;
@@ -22,6 +23,9 @@ final class ConsumerPositions {
     private final Set<TopicPartition> assigned = new LinkedHashSet<>();
 
     private final Map<TopicPartition, Long> next = new HashMap<>();
+    /** The leader epoch of each offset in {@link #next}, where it is known. */
+    private final Map<TopicPartition, Integer> epochs = new HashMap<>();
+
     private final Map<TopicPartition, Long> committed = new HashMap<>();
     private Handout latest = Handout.none();
 
@@ -31,6 +35,7 @@ final class ConsumerPositions {
         assigned.clear();
         assigned.addAll(partitions);
         next.keySet().retainAll(assigned);
+        epochs.keySet().retainAll(assigned);
         committed.keySet().retainAll(assigned);
     }
 
@@ -53,9 +58,18 @@ final class ConsumerPositions {
     }
 
     /** Counts only for an assigned partition without a position. */
-    void beginAtCommitted(TopicPartition partition, long offset) {
-        if (offset >= 0 && assigned.contains(partition) && next.putIfAbsent(partition, offset) == null)
-            committed.put(partition, offset);
+    void beginAtCommitted(TopicPartition partition, EpochOffset position) {
+        long offset = position.offset();
+        if (offset < 0 || !assigned.contains(partition) || next.putIfAbsent(partition, offset) != null) return;
+        committed.put(partition, offset);
+        epochs.put(partition, position.epoch());
+    }
+
+    /** The offset with the epoch in which this instance has got to it; without one if it has not got that far. */
+    EpochOffset withEpoch(TopicPartition partition, long offset) {
+        boolean isReached = offset <= next.getOrDefault(partition, -1L);
+        return new EpochOffset(
+                offset, isReached ? epochs.getOrDefault(partition, EpochOffset.NO_EPOCH) : EpochOffset.NO_EPOCH);
     }
 
     void checkAssigned(Collection<TopicPartition> partitions) {
@@ -69,6 +83,7 @@ final class ConsumerPositions {
         checkAssigned(offsets.keySet());
         takeBackUnsent();
         next.putAll(offsets);
+        epochs.keySet().removeAll(offsets.keySet());
     }
 
     /** Restarts the partition at offset 0, after its topic was recreated. */
@@ -118,7 +133,10 @@ final class ConsumerPositions {
             }
             TopicPartition partition = TopicCalls.partition(answer);
             PartitionRecords fitting = HeldRecords.before(answer, count);
+            // The log has lost records, so the committed offset is of another record than it would be now.
+            if (TopicCalls.firstOffset(answer) < next.getOrDefault(partition, 0L)) committed.remove(partition);
             next.put(partition, fitting.getNextOffset());
+            epochs.put(partition, EpochOffset.after(fitting).epoch());
             if (count == 0) continue;
             taken.add(fitting);
             assigned.remove(partition);

@@ -17,6 +17,7 @@ import akkord.protocol.grpc.v1.Consumer;
 import akkord.protocol.grpc.v1.JoinConsumers;
 import akkord.protocol.grpc.v1.Position;
 import akkord.protocol.grpc.v1.Released;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.TopicCalls;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,6 +119,7 @@ final class GroupMembership {
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .setOffset(offset)
+                .setLeaderEpoch(positions.withEpoch(partition, offset).epoch())
                 .setMetadata(wanted.note(partition)));
         CompletableFuture<String> answer = new CompletableFuture<>();
         commit = answer;
@@ -158,9 +160,9 @@ final class GroupMembership {
             positions.assign(List.of());
         }
         generation = assignment.getGeneration();
-        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+        Map<TopicPartition, EpochOffset> offsets = new LinkedHashMap<>();
         for (Position each : assignment.getPartitionsList())
-            offsets.put(new TopicPartition(each.getTopic(), each.getPartition()), each.getOffset());
+            offsets.put(new TopicPartition(each.getTopic(), each.getPartition()), EpochOffset.of(each));
         positions.assign(offsets.keySet());
         if (setsPositions) offsets.forEach(positions::beginAtCommitted);
     }

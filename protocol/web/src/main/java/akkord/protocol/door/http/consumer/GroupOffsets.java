@@ -34,7 +34,7 @@ record GroupOffsets(CallerServices services, String group) {
     }
 
     /** Refused while the group has members. */
-    CompletionStage<?> commit(ConsumerMessages.Commit commit) {
+    CompletionStage<?> commit(ConsumerMessages.Commit commit, ConsumerPositions positions) {
         if (commit.offsets().isEmpty()) return CompletableFuture.allOf();
         SetGroupOffsetsRequest.Builder request =
                 SetGroupOffsetsRequest.newBuilder().setName(group);
@@ -42,6 +42,7 @@ record GroupOffsets(CallerServices services, String group) {
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .setOffset(offset)
+                .setLeaderEpoch(positions.withEpoch(partition, offset).epoch())
                 .setMetadata(commit.note(partition)));
         return services.service(Groups.class).setOffsets(request.build());
     }

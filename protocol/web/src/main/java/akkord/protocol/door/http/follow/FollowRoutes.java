@@ -16,10 +16,12 @@ import akkord.protocol.door.http.produce.ReceiptJson;
 import akkord.protocol.door.http.produce.RecordBodies;
 import akkord.protocol.grpc.v1.TopicDescription;
 import akkord.protocol.services.client.Client;
+import akkord.protocol.services.client.EpochOffset;
 import akkord.protocol.services.client.Publisher;
 import akkord.protocol.services.client.StreamPosition;
 import akkord.protocol.services.client.TopicCalls;
 import com.google.common.base.Splitter;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -108,11 +110,15 @@ public final class FollowRoutes {
         });
     }
 
-    /** @param text as {@link StreamPosition} writes it; the topic's id is optional */
+    /** @param text as {@link StreamPosition} writes it; the topic's id and the epochs are optional */
     private static StreamPosition position(String text, TopicDescription topic) {
-        List<String> halves = Splitter.on('@').limit(2).splitToList(text);
-        StreamPosition position = new StreamPosition(halves.size() == 2 ? halves.get(1) : topic.getId());
-        for (String entry : Splitter.on(',').omitEmptyStrings().split(halves.get(0))) {
+        List<String> parts = Splitter.on('@').limit(3).splitToList(text);
+        StreamPosition position = new StreamPosition(parts.size() > 1 ? parts.get(1) : topic.getId());
+        Iterator<String> epochs = Splitter.on(',')
+                .omitEmptyStrings()
+                .split(parts.size() > 2 ? parts.get(2) : "")
+                .iterator();
+        for (String entry : Splitter.on(',').omitEmptyStrings().split(parts.get(0))) {
             List<String> numbers = Splitter.on(':').splitToList(entry);
             if (numbers.size() != 2)
                 throw new HttpError(
@@ -121,10 +127,17 @@ public final class FollowRoutes {
                                 + entry + "\"");
             position.move(
                     (int) HttpCall.number("a partition", numbers.get(0), Integer.MAX_VALUE),
-                    HttpCall.number("an offset", numbers.get(1), Long.MAX_VALUE));
+                    new EpochOffset(HttpCall.number("an offset", numbers.get(1), Long.MAX_VALUE), nextEpoch(epochs)));
         }
         position.check(topic);
         return position;
+    }
+
+    private static int nextEpoch(Iterator<String> epochs) {
+        String epoch = epochs.hasNext() ? epochs.next() : "-1";
+        return "-1".equals(epoch)
+                ? EpochOffset.NO_EPOCH
+                : (int) HttpCall.number("a leader epoch", epoch, Integer.MAX_VALUE);
     }
 
     private static Set<Integer> chosen(HttpCall call, TopicDescription topic) {

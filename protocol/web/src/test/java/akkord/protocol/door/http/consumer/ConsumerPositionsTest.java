@@ -7,6 +7,7 @@ import akka.util.ByteString;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.door.http.HttpError;
 import akkord.protocol.grpc.v1.PartitionRecords;
+import akkord.protocol.services.client.EpochOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ class ConsumerPositionsTest {
     @BeforeEach
     void take() {
         positions.assign(List.of(ORDERS));
-        positions.beginAtCommitted(ORDERS, 5);
+        positions.beginAtCommitted(ORDERS, new EpochOffset(5, 0));
         PartitionRecords.Builder answer =
                 PartitionRecords.newBuilder().setTopic("orders").setNextOffset(END);
         for (int offset = 5; offset < END; offset++) answer.addRecordsBuilder().setOffset(offset);

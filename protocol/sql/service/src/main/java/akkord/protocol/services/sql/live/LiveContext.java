@@ -3,6 +3,7 @@ package akkord.protocol.services.sql.live;
 import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Source;
 import akkord.protocol.grpc.engine.FromEngine;
+import akkord.protocol.grpc.engine.LiveCheckpoint;
 import akkord.protocol.grpc.engine.LiveDefinition;
 import akkord.protocol.grpc.engine.LiveOptions;
 import akkord.protocol.grpc.engine.RunStatement;
@@ -57,6 +58,14 @@ public record LiveContext(
     /** Below this feature level some nodes would not protect a query's own topic for errors, so queries have none, and are lenient. */
     boolean keepsErrors() {
         return metadata.image().allows(Feature.LIVE_QUERY_ERRORS);
+    }
+
+    /** Below feature level 6 a checkpoint keeps no leader epochs, because an older node would move its offsets and leave the epochs. */
+    LiveCheckpoint storable(LiveCheckpoint checkpoint) {
+        if (metadata.image().allows(Feature.POSITION_EPOCHS)) return checkpoint;
+        LiveCheckpoint.Builder without = checkpoint.toBuilder().clearLeaderEpochs();
+        without.getMoreSourcesBuilderList().forEach(LiveCheckpoint.Builder::clearLeaderEpochs);
+        return without.build();
     }
 
     /** Returns the options with which the engine runs the query. */

@@ -195,7 +195,7 @@ final class LiveRunner {
             if (response.hasDone()) return;
             if (output.hasWrite()) write(writer, owner.caller(), definition, output.getWrite());
             if (output.hasCheckpoint()) {
-                commit(writer, status.setCheckpoint(output.getCheckpoint()));
+                commit(writer, status.setCheckpoint(context.storable(output.getCheckpoint())));
                 backoffMillis = FIRST_BACKOFF_MILLIS;
                 error = "";
                 awaitQuota(writer, definition, status);
