@@ -216,7 +216,8 @@ final class RecordPrinter {
                 unreadable.put(part.getPartition(), part.getError().getMessage());
             else unreadable.remove(part.getPartition());
             noteBacklog(part);
-            if (!isMember && part.hasLeaderEpoch()) noteEpoch(part);
+            if (!part.hasError() && !part.hasLeaderEpoch()) forgetEpoch(part.getPartition());
+            else if (!isMember && !part.hasError()) noteEpoch(part);
             RecordDecoder.Cursor decoded = decoder.over(part.getTopic(), part.getRecordsList());
             for (int index = 0; index < part.getRecordsCount(); index++) {
                 FetchedRecord record = part.getRecords(index);
@@ -244,6 +245,12 @@ final class RecordPrinter {
                 (isMember ? printed : next).merge(part.getPartition(), part.getNextOffset(), Math::max);
         }
         return !isFull();
+    }
+
+    /** A position that moves on without an epoch must not keep its old one, which would take the reader back. */
+    private void forgetEpoch(int partition) {
+        leaderEpochs.remove(partition);
+        unconfirmed.forgetEpoch(partition);
     }
 
     /** Takes the response's epoch, and moves the position back if the response begins below it. */

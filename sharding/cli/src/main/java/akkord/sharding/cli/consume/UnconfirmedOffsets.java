@@ -19,6 +19,10 @@ final class UnconfirmedOffsets {
         epochs.merge(partition, leaderEpoch, Math::max);
     }
 
+    void forgetEpoch(int partition) {
+        epochs.remove(partition);
+    }
+
     /** The leader epoch of {@link #end}, or -1. */
     int epoch(int partition) {
         return epochs.getOrDefault(partition, -1);
