@@ -284,7 +284,7 @@ class MirrorTest {
     }
 
     @Test
-    void offsetsFollowWithoutEpochUpToTheCopiedEndUnlessTheGroupReadsHere() throws Exception {
+    void offsetsFollowWithTheMirrorsEpochUpToTheCopiedEndUnlessTheGroupReadsHere() throws Exception {
         mirror("offsets", "a", "b", "c");
         target.commit("offsets-here", "offsets", new OffsetAndMetadata(1));
 

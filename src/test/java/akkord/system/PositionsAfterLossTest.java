@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.client.From;
 import akkord.client.GroupConsumer;
+import akkord.client.ShareConsumer;
 import akkord.client.Subscription;
 import akkord.client.TopicConsumer;
 import akkord.client.TransactionalProducer;
@@ -126,6 +127,15 @@ class PositionsAfterLossTest {
             Polls.values(40, member::poll);
             assertThat(producer.commit(member)).isTrue();
         }
+        try (ShareConsumer member = shareMember()) {
+            Polls.values(1, member::poll);
+        }
+        Eventually.holds(
+                "the share group is reset, once its member has left",
+                PATIENCE,
+                () -> node.run("group", "reset", "shared", ORDERS, "--to", "latest")
+                                .exitCode()
+                        == 0);
         runningConsumer = akkord.client.Akkord.at(node.server()).topicConsumer(ORDERS, From.earliest());
         Polls.values(40, runningConsumer::poll);
     }
@@ -186,6 +196,13 @@ class PositionsAfterLossTest {
     @ValueSource(strings = {"jvm", "jvm-transaction", "grpc-transaction", "reset"})
     void aGroupMemberGoesOnWhereTheLogWasCut(String group) throws InterruptedException {
         try (GroupConsumer member = member(group)) {
+            assertThat(firstValues(member::poll)).isEqualTo(AT_LOST_OFFSETS);
+        }
+    }
+
+    @Test
+    void aShareGroupThatWasResetGoesOnWhereTheLogWasCut() throws InterruptedException {
+        try (ShareConsumer member = shareMember()) {
             assertThat(firstValues(member::poll)).isEqualTo(AT_LOST_OFFSETS);
         }
     }
@@ -303,6 +320,11 @@ class PositionsAfterLossTest {
 
     private static GroupConsumer member(String group) throws InterruptedException {
         return akkord.client.Akkord.at(node.server()).groupConsumer(Subscription.of(group, ORDERS));
+    }
+
+    private static ShareConsumer shareMember() throws InterruptedException {
+        return akkord.client.Akkord.at(node.server())
+                .shareConsumer(Subscription.of("shared", ORDERS).from(From.earliest()));
     }
 
     private static RestConsumer assignedOverHttp() {

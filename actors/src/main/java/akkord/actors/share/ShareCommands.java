@@ -53,7 +53,8 @@ final class ShareCommands {
         row(ReadState.class, read -> core.readState(read.replyTo()::tell, clock.getAsLong()));
         row(
                 SetStart.class,
-                set -> core.setStart(set.offset(), set.number(), unanswered.until(set, set.replyTo()), asked()));
+                set -> core.setStart(
+                        set.offset(), set.leaderEpoch(), set.number(), unanswered.until(set, set.replyTo()), asked()));
         row(
                 Forget.class,
                 forget -> core.forget(forget.ifBegunMillis(), unanswered.until(forget, forget.replyTo()), asked()));

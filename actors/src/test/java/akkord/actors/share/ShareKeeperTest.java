@@ -380,6 +380,7 @@ class ShareKeeperTest {
                         LOG, 9, kit.<Available>createTestProbe().getRef()),
                 new ShareCommand.SetStart(
                         9,
+                        3,
                         new RequestNumber(1, 2),
                         kit.<ShareReply.StartSet>createTestProbe().getRef()),
                 ShareCommand.Stop.STOP,

@@ -85,10 +85,14 @@ public sealed interface ShareCommand extends ShareMessage {
      * Resets the group's start to {@code offset}, whatever it has acknowledged. Records that members hold can no longer
      * be acknowledged.
      *
+     * @param leaderEpoch the leader epoch of {@code offset}; if null, that of the group's first read counts
      * @param number null if the reset is not ordered by a number
      */
     record SetStart(
             long offset,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Integer leaderEpoch,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             RequestNumber number,

@@ -93,6 +93,32 @@ public final class ShareOffsets {
      */
     public CompletionStage<Changed> set(
             String group, Map<TopicIdPartition, Long> starts, long metadataVersion, @Nullable RequestNumber number) {
+        return set(group, starts, Map.of(), metadataVersion, number);
+    }
+
+    /** As the other {@code set}, with the leader epochs of the offsets that have one. */
+    public CompletionStage<Changed> set(
+            String group,
+            List<GroupRequest.OffsetToCommit> offsets,
+            long metadataVersion,
+            @Nullable RequestNumber number) {
+        Map<TopicIdPartition, Long> starts = new HashMap<>();
+        Map<TopicIdPartition, Integer> epochs = new HashMap<>();
+        for (GroupRequest.OffsetToCommit offset : offsets) {
+            TopicIdPartition partition =
+                    new TopicIdPartition(offset.topicId(), offset.partition().partition());
+            starts.put(partition, offset.offset());
+            epochs.compute(partition, (same, earlier) -> offset.leaderEpoch() < 0 ? null : offset.leaderEpoch());
+        }
+        return set(group, starts, epochs, metadataVersion, number);
+    }
+
+    private CompletionStage<Changed> set(
+            String group,
+            Map<TopicIdPartition, Long> starts,
+            Map<TopicIdPartition, Integer> epochs,
+            long metadataVersion,
+            @Nullable RequestNumber number) {
         GroupRequest.KeepShares keep =
                 new GroupRequest.KeepShares(TopicIdPartitions.of(starts.keySet()), metadataVersion);
         return groups.get()
@@ -103,7 +129,10 @@ public final class ShareOffsets {
                                 .<ShareReply.StartSet>ask(
                                         new ShareKey(group, partition),
                                         replyTo -> new ShareCommand.SetStart(
-                                                starts.getOrDefault(partition, 0L), number, replyTo))
+                                                starts.getOrDefault(partition, 0L),
+                                                epochs.get(partition),
+                                                number,
+                                                replyTo))
                                 .thenApply(ShareReply.StartSet::why)));
     }
 

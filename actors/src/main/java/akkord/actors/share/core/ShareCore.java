@@ -200,12 +200,17 @@ public final class ShareCore {
     }
 
     public List<ShareEffect> setStart(
-            long offset, @Nullable RequestNumber number, Consumer<StartSet> to, long nowMillis) {
+            long offset,
+            @Nullable Integer leaderEpoch,
+            @Nullable RequestNumber number,
+            Consumer<StartSet> to,
+            long nowMillis) {
         boolean isLate = number != null && number.precedes(state.resetBy());
         // A copy of the last reset must not undo what members have acknowledged since.
         boolean isRepeated = number != null && number.equals(state.resetBy());
         if (!isLate && !isRepeated) {
             out.emit(new Begun(offset, new StartOrigin(nowMillis, number)));
+            if (leaderEpoch != null) out.emit(new ShareEvent.EpochChecked(leaderEpoch, Long.MAX_VALUE));
             delays.reset();
             forgetKeys();
         }

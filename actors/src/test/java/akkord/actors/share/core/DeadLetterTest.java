@@ -167,7 +167,7 @@ class DeadLetterTest {
     @Test
     void aGroupThatBeginsAnewStillOwesItsLetters() {
         reject(0, 2);
-        share.carryOut(share.core.setStart(0, null, told -> {}, share.now));
+        share.carryOut(share.core.setStart(0, null, null, told -> {}, share.now));
         assertThat(due()).containsExactly(new DeadLetter(0, 2, 1, REJECTED));
         reject(0, 0);
         share.copied(3, false);

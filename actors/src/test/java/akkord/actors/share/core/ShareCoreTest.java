@@ -355,13 +355,13 @@ class ShareCoreTest {
     @Test
     void aLateOrRepeatedResetChangesNothing() {
         List<ShareReply.StartSet> replies = new ArrayList<>();
-        share.carryOut(share.core.setStart(5, new RequestNumber(7, 2), replies::add, share.now));
+        share.carryOut(share.core.setStart(5, null, new RequestNumber(7, 2), replies::add, share.now));
         share.acquire("a", 2);
         share.acknowledge("a", 5, 6, ACCEPT);
         share.failOver();
 
-        share.carryOut(share.core.setStart(5, new RequestNumber(7, 2), replies::add, share.now));
-        share.carryOut(share.core.setStart(1, new RequestNumber(7, 1), replies::add, share.now));
+        share.carryOut(share.core.setStart(5, null, new RequestNumber(7, 2), replies::add, share.now));
+        share.carryOut(share.core.setStart(1, null, new RequestNumber(7, 1), replies::add, share.now));
 
         assertThat(replies).map(ShareReply.StartSet::why).containsExactly(null, null, ShareRefusals.lateReset());
         assertThat(share.state().startOffset()).isEqualTo(7);
@@ -371,7 +371,7 @@ class ShareCoreTest {
     void aLateDeletionSparesAStartThatWasSetSince() {
         share.acquire("a", 2);
         long begunMillis = share.state().begunMillis();
-        share.carryOut(share.core.setStart(0, null, told -> {}, ++share.now));
+        share.carryOut(share.core.setStart(0, null, null, told -> {}, ++share.now));
 
         List<ShareReply.Forgotten> replies = new ArrayList<>();
         share.carryOut(share.core.forget(begunMillis, replies::add, share.now));
@@ -384,7 +384,7 @@ class ShareCoreTest {
     void theStartIsSetAndForgottenByOrder() {
         share.acquire("a", 10);
         share.acknowledge("a", 0, 9, ACCEPT);
-        share.carryOut(share.core.setStart(3, null, told -> {}, share.now));
+        share.carryOut(share.core.setStart(3, null, null, told -> {}, share.now));
         assertThat(share.state()).isEqualTo(new State(3, 3, 0, 0, 0, share.now));
         assertThat(share.acquire("a", 2)).isEqualTo("3..4 x1");
         share.carryOut(share.core.forget(null, told -> {}, share.now));

@@ -102,7 +102,7 @@ final class SimulatedShare {
         note("start set to " + offset);
         writeAll();
         facts.begunAnew(offset);
-        took(core.setStart(offset, null, answer -> {}, now));
+        took(core.setStart(offset, null, null, answer -> {}, now));
         writeAll();
     }
 

@@ -6,7 +6,6 @@ import akka.stream.javadsl.Source;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.domain.RefusedException;
-import akkord.protocol.domain.TopicIdPartition;
 import akkord.protocol.domain.TopicPartition;
 import akkord.protocol.group.GroupCommand;
 import akkord.protocol.group.GroupReply;
@@ -18,7 +17,6 @@ import akkord.protocol.grpc.v1.BackupGroup;
 import akkord.protocol.grpc.v1.BackupOffset;
 import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.metadata.TopicImage;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -115,9 +113,10 @@ final class GroupPositions {
         List<OffsetToCommit> offsets =
                 group.getOffsetsList().stream().map(this::toCommit).toList();
         if (offsets.isEmpty()) return CompletableFuture.completedFuture(group);
-        return group.getShare()
-                ? start(group.getName(), offsets)
-                : context.epochs().withEpochs(offsets).thenCompose(withEpochs -> commit(group.getName(), withEpochs));
+        return context.epochs()
+                .withEpochs(offsets)
+                .thenCompose(withEpochs ->
+                        group.getShare() ? start(group.getName(), withEpochs) : commit(group.getName(), withEpochs));
     }
 
     private OffsetToCommit toCommit(BackupOffset offset) {
@@ -132,11 +131,8 @@ final class GroupPositions {
     }
 
     private CompletionStage<Void> start(String group, List<OffsetToCommit> offsets) {
-        Map<TopicIdPartition, Long> starts = new HashMap<>();
-        for (OffsetToCommit offset : offsets)
-            starts.put(new TopicIdPartition(offset.topicId(), offset.partition().partition()), offset.offset());
         return context.shares()
-                .set(group, starts, context.metadata().image().version(), null)
+                .set(group, offsets, context.metadata().image().version(), null)
                 .thenAccept(changed -> {
                     check(changed.why());
                     changed.refused().values().forEach(GroupPositions::check);

@@ -42,7 +42,6 @@ import akkord.protocol.share.ShareOffsets;
 import akkord.protocol.share.ShareReply;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -236,7 +235,7 @@ public final class GroupsService implements Groups {
                 .thenCompose(withEpochs -> groups.<GroupReply.Described>ask(name, GroupCommand.Describe::new)
                         .thenCompose(group -> unchanged(name, group, in.getIfRevision()))
                         .thenCompose(group -> group.type() == GroupType.SHARE
-                                ? start(name, offsets, ofClient)
+                                ? start(name, withEpochs, ofClient)
                                 : commit(name, withEpochs, number, fails)));
     }
 
@@ -252,10 +251,7 @@ public final class GroupsService implements Groups {
 
     private CompletionStage<SetGroupOffsetsResponse> start(
             String name, List<OffsetToCommit> offsets, @Nullable RequestNumber number) {
-        Map<TopicIdPartition, Long> starts = new HashMap<>();
-        for (OffsetToCommit offset : offsets)
-            starts.put(new TopicIdPartition(offset.topicId(), offset.partition().partition()), offset.offset());
-        return shares.set(name, starts, metadata.image().version(), number).thenApply(changed -> {
+        return shares.set(name, offsets, metadata.image().version(), number).thenApply(changed -> {
             Refusal why = changed.why() != null
                     ? changed.why()
                     : changed.refused().values().stream().findFirst().orElse(null);
