@@ -38,7 +38,7 @@ class ReleasedDataTest {
     @ValueSource(strings = {"stopped", "killed"})
     void recordsAndGroupsOfTheFirstReleaseAreThereAndNewerFeaturesWorkAtOnce(String ending) throws Exception {
         ReleasedData data = new ReleasedData(FIRST, ending);
-        try (RunningNode node = RunningNode.start(unpacked(data), READING_OPTIONS);
+        try (RunningNode node = RunningNode.start(unpacked(data), LevelThreeData.withOptions(READING_OPTIONS));
                 ClusterContents cluster = new ClusterContents(node.kafkaServer())) {
             assertAtNewestLevel(node);
             SampleData sample = new SampleData(cluster, "");
