@@ -515,6 +515,22 @@ class TenantsTest {
     }
 
     @Test
+    void aRemovedUserLosesItsKafkaConnectionsAlsoIfItsNameIsGivenAwayAtOnce() throws Exception {
+        SecuredSettings.addUser(asAdmin.admin, "replaced", PASSWORD);
+        try (ClusterContents former = kafka("replaced");
+                Tenant admin = tenant(ADMIN)) {
+            former.admin.listTopics().names().get();
+
+            assertThat(admin.management("DELETE", "users/replaced", "")).startsWith("204");
+            assertThat(admin.management("PUT", "users/replaced", "{'password': 'another', 'tags': ''}"))
+                    .startsWith("201");
+
+            assertThatThrownBy(former.admin.listTopics().names()::get)
+                    .hasCauseInstanceOf(SaslAuthenticationException.class);
+        }
+    }
+
+    @Test
     void recordsThatAreSentToBeRoutedCountAgainstTheByteQuota() throws Exception {
         addUser("router", "all", "routed");
         asAdmin.create("routed", 1, Map.of());

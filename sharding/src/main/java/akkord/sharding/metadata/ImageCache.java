@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,15 @@ public final class ImageCache implements MetadataCache {
         waiter.result.thenRun(() -> waiting.remove(waiter)).thenRun(action);
         waiting.add(waiter);
         waiter.offer(image);
+    }
+
+    /** Runs the action, which must not block, for each image in which the part has changed, before the next image is published. */
+    public void whenChanged(Function<MetadataImage, ?> part, Runnable action) {
+        Object known = part.apply(image);
+        once(next -> !known.equals(part.apply(next)), () -> {
+            whenChanged(part, action);
+            action.run();
+        });
     }
 
     /** Set once, when the node has an actor system. */

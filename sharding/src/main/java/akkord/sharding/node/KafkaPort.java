@@ -95,6 +95,11 @@ final class KafkaPort {
         public void disconnect(InetAddress abandoned) {
             door.disconnect(abandoned);
         }
+
+        @Override
+        public void disconnectRemovedUsers() {
+            door.disconnectRemovedUsers();
+        }
     }
 
     /** The node, as its Kafka door sees it. */

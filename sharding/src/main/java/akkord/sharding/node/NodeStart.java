@@ -216,6 +216,8 @@ final class NodeStart {
         List<Door.Open> open = doors.open(steps);
         portsOpen.set(true);
         for (Door.Open door : open) planes.membership().whenAddressIsLeft(door::disconnect);
+        checked.cache()
+                .whenChanged(next -> next.security().users(), () -> open.forEach(Door.Open::disconnectRemovedUsers));
         startMetrics(
                 checked,
                 planes,

@@ -130,6 +130,10 @@ public final class KafkaDoor {
         listener.disconnect(abandoned);
     }
 
+    public void disconnectRemovedUsers() {
+        listener.disconnectRemovedUsers();
+    }
+
     /** Fetch sessions of the nodes that follow this one. */
     public int followerSessions() {
         return table.followerSessions();

@@ -53,5 +53,8 @@ public interface Door {
 
         /** A node has left this address, so its connections are dead. Only a door that other nodes use has to close them. */
         default void disconnect(InetAddress abandoned) {}
+
+        /** Called at each change of the users, and must not block. Only a door whose connections outlast a change of password needs it. */
+        default void disconnectRemovedUsers() {}
     }
 }

@@ -337,9 +337,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
      */
     void sweep(long nowNanos) {
         if (liveness.isOver(nowNanos)) channel.eventLoop().execute(this::giveUp);
-        else if (login.isUserRemoved()) channel.eventLoop().execute(() -> hangUp(Login.USER_REMOVED));
         else if (liveness.isTooSlow(nowNanos, frames.bytesSoFar()))
             channel.eventLoop().execute(() -> hangUp("it took too long to send a request"));
+        else closeIfUserIsRemoved();
+    }
+
+    /** Any thread. */
+    void closeIfUserIsRemoved() {
+        if (login.isUserRemoved()) channel.eventLoop().execute(() -> hangUp(Login.USER_REMOVED));
     }
 
     /** Closes at once, dropping requests in flight and unread input. */

@@ -236,6 +236,11 @@ public final class Listener {
         connections.forEach(connection -> connection.abortIfFrom(abandoned));
     }
 
+    /** The periodic sweep alone would miss a user who is removed and added again between two of its runs. Any thread. */
+    public void disconnectRemovedUsers() {
+        connections.forEach(Connection::closeIfUserIsRemoved);
+    }
+
     /** The first port as bound, which resolves a requested port of 0. */
     public int port() {
         return ((InetSocketAddress) servers.get(0).localAddress()).getPort();
