@@ -336,6 +336,54 @@ class TenantsTest {
         }
     }
 
+    @Test
+    void aChangedTopicPermissionOrDeletedPermissionsTakeTheImportedRulesAway() throws Exception {
+        String definitions = """
+                {'users': [{'name': 'moved', 'password': '%s', 'tags': []}],
+                 'permissions': [{'user': 'moved', 'vhost': '/', 'configure': '.*', 'write': '.*', 'read': '.*'}],
+                 'topic_permissions': [{'user': 'moved', 'vhost': '/', 'exchange': 'amq.topic', 'write': '^KEY$', 'read': '^$'}]}
+                """.formatted(PASSWORD);
+        Path file = Files.writeString(
+                folder.resolve("moved.json"),
+                definitions.replace("KEY", "third").replace('\'', '"'));
+        run(ADMIN, "space", "rule", "deny", "denied", "--for-user=moved").succeeded();
+        try (Tenant admin = tenant(ADMIN)) {
+            for (String key : List.of("first", "second"))
+                assertThat(admin.management("POST", "definitions", definitions.replace("KEY", key)))
+                        .startsWith("204");
+            assertThat(rulesOf("moved")).contains("second", "denied").doesNotContain("first");
+
+            run(ADMIN, "queue", "import", file.toString()).succeeded();
+            assertThat(rulesOf("moved")).contains("third", "denied").doesNotContain("second");
+
+            assertThat(admin.management("DELETE", "permissions/%2F/moved", "")).startsWith("204");
+            assertThat(rulesOf("moved")).contains("denied").doesNotContain("third");
+        }
+    }
+
+    private static String rulesOf(String user) {
+        return run(ADMIN, "space", "rule", "list")
+                .succeeded()
+                .out()
+                .lines()
+                .filter(line -> line.contains(user))
+                .collect(Collectors.joining("\n"));
+    }
+
+    @Test
+    void anImportWithARefusedUserNameImportsNothing() throws Exception {
+        String definitions = """
+                {'queues': [{'name': 'not-imported', 'vhost': '/', 'durable': true}],
+                 'users': [{'name': 'svc:orders', 'password': 'secret', 'tags': []}]}
+                """;
+        try (Tenant admin = tenant(ADMIN)) {
+            assertThat(admin.management("POST", "definitions", definitions))
+                    .startsWith("400")
+                    .contains("nothing was imported", "colon");
+            assertThat(admin.management("GET", "queues/%2F/not-imported", "")).startsWith("404");
+        }
+    }
+
     private static void declareStream(Channel channel, String stream) throws IOException {
         channel.queueDeclare(stream, true, false, false, Map.of("x-queue-type", "stream"));
     }

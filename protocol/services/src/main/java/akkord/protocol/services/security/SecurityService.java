@@ -32,6 +32,7 @@ import akkord.protocol.grpc.v1.SetUserRequest;
 import akkord.protocol.grpc.v1.SetUserResponse;
 import akkord.protocol.grpc.v1.SignOnTokens;
 import akkord.protocol.metadata.MetadataCache;
+import akkord.protocol.queue.QueueName;
 import akkord.protocol.security.AccountChange;
 import akkord.protocol.security.Acl;
 import akkord.protocol.security.AclFilter;
@@ -105,6 +106,9 @@ public final class SecurityService implements Security {
                         hashing)
                 .thenCompose(credentials -> done(admin.askedBy(caller)
                         .alterUsers(List.of(new UserChange(in.getName(), credentials, List.of(), change)))))
+                .thenCompose(results -> in.getRevokedList().contains(QueueName.DEFAULT_HOST)
+                        ? spaceRules.removeAllowing(in.getName()).thenApply(removed -> results)
+                        : CompletableFuture.completedFuture(results))
                 .thenApply(results ->
                         SetUserResponse.newBuilder().setExisted(existed).build());
     }

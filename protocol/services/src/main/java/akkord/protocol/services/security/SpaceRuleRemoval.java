@@ -15,6 +15,7 @@ import akkord.protocol.security.Principals;
 import akkord.protocol.time.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -25,13 +26,23 @@ import java.util.function.Supplier;
 public record SpaceRuleRemoval(MetadataCache metadata, Supplier<Mqtt> mqtt) {
 
     CompletionStage<?> remove(String user) {
+        return remove(user, rule -> true, "the user is removed");
+    }
+
+    /** The rules that allow may stand for imported topic permissions, which grant nothing without a permission. */
+    CompletionStage<?> removeAllowing(String user) {
+        return remove(user, rule -> !rule.getDeny(), "the user's permissions are removed");
+    }
+
+    /** @param done what a failure has not undone */
+    private CompletionStage<?> remove(String user, Predicate<MqttRule> chosen, String done) {
         return completedFuture(user)
                 .thenCompose(this::find)
-                .thenCompose(this::remove)
+                .thenCompose(rules -> remove(rules.stream().filter(chosen).toList()))
                 .exceptionally(failure -> {
                     throw new RefusedException(
                             ErrorCode.UNKNOWN_SERVER_ERROR,
-                            "the user is removed, but its rules for topic filters may remain ("
+                            done + ", but its rules for topic filters may remain ("
                                     + Stages.cause(failure).getMessage()
                                     + "): remove them with `akkord space rule remove`");
                 });

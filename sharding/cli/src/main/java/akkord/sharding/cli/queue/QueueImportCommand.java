@@ -4,10 +4,12 @@ import akkord.protocol.domain.RefusedException;
 import akkord.protocol.grpc.v1.ExchangeAdminMethods;
 import akkord.protocol.grpc.v1.ListAclsRequest;
 import akkord.protocol.grpc.v1.ListMqttRulesRequest;
+import akkord.protocol.grpc.v1.ListMqttRulesResponse;
 import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.MqttMethods;
 import akkord.protocol.grpc.v1.MqttRule;
 import akkord.protocol.grpc.v1.QueueAdminMethods;
+import akkord.protocol.grpc.v1.RemoveMqttRuleRequest;
 import akkord.protocol.grpc.v1.SecurityMethods;
 import akkord.protocol.services.queue.definitions.RabbitDefinitions;
 import akkord.sharding.cli.CommandFailedException;
@@ -131,13 +133,18 @@ final class QueueImportCommand extends NodeCommand {
                 wanted.permissions,
                 each -> "the permissions of " + each.getName());
         out().println("Imported " + summary(policies, users, permissions));
-        if (!wanted.rules.isEmpty()) createRules(client, wanted);
+        if (wanted.changesRules()) replaceRules(client, wanted);
         if (permissions > 0) warnUnlessEnforced(client);
     }
 
-    private void createRules(AkkordClient client, RabbitDefinitions wanted) throws InterruptedException {
-        for (MqttRule denial :
-                wanted.keepDenials(client.call(MqttMethods.LIST_RULES, ListMqttRulesRequest.getDefaultInstance())))
+    private void replaceRules(AkkordClient client, RabbitDefinitions wanted) throws InterruptedException {
+        ListMqttRulesResponse existing = client.call(MqttMethods.LIST_RULES, ListMqttRulesRequest.getDefaultInstance());
+        for (RemoveMqttRuleRequest outdated : wanted.outdatedRules(existing)) {
+            client.call(MqttMethods.REMOVE_RULE, outdated);
+            out().println(QueueText.printable(
+                    "Removed the rule that allowed " + outdated.getFilter() + " to " + outdated.getPrincipal() + "."));
+        }
+        for (MqttRule denial : wanted.keepDenials(existing))
             out().println(QueueText.printable(
                     "The rule that denies " + denial.getFilter() + " to " + denial.getPrincipal() + " stays."));
         int rules = send(

@@ -3,17 +3,20 @@ package akkord.protocol.door.management.api;
 import static akkord.protocol.door.management.api.Call.await;
 
 import akkord.protocol.exchange.Topology;
+import akkord.protocol.grpc.v1.AlterAccountRequest;
 import akkord.protocol.grpc.v1.BindRequest;
 import akkord.protocol.grpc.v1.BindingEnd;
 import akkord.protocol.grpc.v1.CreateQueueRequest;
 import akkord.protocol.grpc.v1.ExchangeAdmin;
 import akkord.protocol.grpc.v1.ListMqttRulesRequest;
+import akkord.protocol.grpc.v1.ListMqttRulesResponse;
 import akkord.protocol.grpc.v1.ListUsersRequest;
 import akkord.protocol.grpc.v1.Mqtt;
 import akkord.protocol.grpc.v1.QueueAdmin;
 import akkord.protocol.grpc.v1.Security;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.security.Operation;
+import akkord.protocol.security.Principals;
 import akkord.protocol.security.Resource;
 import akkord.protocol.services.exchange.VirtualHost;
 import akkord.protocol.services.queue.definitions.RabbitDefinitions;
@@ -62,9 +65,11 @@ final class DefinitionImport {
         send(wanted.bindings, exchanges::bind);
         send(wanted.users, security::alterAccount);
         send(wanted.permissions, security::alterAccount);
-        if (!wanted.rules.isEmpty()) {
+        if (wanted.changesRules()) {
             Mqtt space = call.client.service(Mqtt.class);
-            wanted.keepDenials(await(space.listRules(ListMqttRulesRequest.getDefaultInstance())));
+            ListMqttRulesResponse existing = await(space.listRules(ListMqttRulesRequest.getDefaultInstance()));
+            wanted.keepDenials(existing);
+            send(wanted.outdatedRules(existing), space::removeRule);
             send(wanted.rules, space::setRule);
         }
         return Reply.DONE;
@@ -89,7 +94,10 @@ final class DefinitionImport {
         call.image().security().users().keySet().forEach(user -> known.add("user " + user));
         file.path("vhosts")
                 .forEach(host -> known.add("vhost " + host.path("name").asText()));
-        wanted.users.forEach(user -> known.add("user " + user.getName()));
+        for (AlterAccountRequest user : wanted.users)
+            if (known.add("user " + user.getName()))
+                Principals.problemOfUser(user.getName())
+                        .ifPresent(why -> problems.add("a user cannot be named \"" + user.getName() + "\": " + why));
         wanted.exchanges.removeIf(each -> !known.add("exchange "
                 + QueueName.in(each.getVirtualHost(), each.getExchange().getName())));
         wanted.queues.removeIf(queue -> !known.add("queue " + queue.getName()));

@@ -19,6 +19,7 @@ import akkord.protocol.grpc.v1.ListMqttRulesResponse;
 import akkord.protocol.grpc.v1.ListUsersResponse;
 import akkord.protocol.grpc.v1.MqttRule;
 import akkord.protocol.grpc.v1.PolicyDefinition;
+import akkord.protocol.grpc.v1.RemoveMqttRuleRequest;
 import akkord.protocol.grpc.v1.SetMqttRuleRequest;
 import akkord.protocol.grpc.v1.UserSummary;
 import akkord.protocol.policy.PolicyKey;
@@ -26,6 +27,7 @@ import akkord.protocol.queue.QueueConfig;
 import akkord.protocol.queue.QueueName;
 import akkord.protocol.queue.QueueOptions;
 import akkord.protocol.queue.field.QueueArguments;
+import akkord.protocol.security.Caller;
 import akkord.protocol.security.PasswordHash;
 import akkord.protocol.services.exchange.routing.ExchangeProtos;
 import akkord.protocol.services.queue.proto.QueueProtos;
@@ -34,6 +36,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +85,13 @@ public final class RabbitDefinitions {
     private final String defaultHost;
 
     /** The entries of topic permissions, by user and virtual host. */
-    private final Map<List<String>, List<JsonNode>> topicPermissions = new HashMap<>();
+    private final Map<List<String>, List<JsonNode>> topicPermissions = new LinkedHashMap<>();
+
+    /** The users, as principals, whose routing keys in the space are restricted by the file. */
+    private final Set<String> restrictedInSpace = new HashSet<>();
+
+    /** The users and virtual hosts for which the file has a permission. */
+    private final Set<List<String>> permitted = new HashSet<>();
 
     /** The exchanges and queues that have no request, by virtual host, kind and name, with the list that names them. */
     private final Map<List<String>, List<String>> skipped = new HashMap<>();
@@ -108,6 +118,7 @@ public final class RabbitDefinitions {
                         first -> new ArrayList<>())
                 .add(entry));
         read("permissions", "the permissions of", this::addPermission);
+        leaveOutTopicPermissionsWithoutPermission();
         hosts.remove(QueueName.DEFAULT_HOST);
     }
 
@@ -134,6 +145,28 @@ public final class RabbitDefinitions {
                     && rules.removeIf(wanted -> wanted.getRule().getPrincipal().equals(denial.getPrincipal())
                             && wanted.getRule().getFilter().equals(denial.getFilter()))) kept.add(denial);
         return kept;
+    }
+
+    /** Whether the import changes the rules of the space. */
+    public boolean changesRules() {
+        return !restrictedInSpace.isEmpty();
+    }
+
+    /** Returns the requests that remove the rules by which a restricted user would keep other routing keys than the file gives it. */
+    public List<RemoveMqttRuleRequest> outdatedRules(ListMqttRulesResponse existing) {
+        Set<List<String>> wanted = rules.stream()
+                .map(each ->
+                        List.of(each.getRule().getPrincipal(), each.getRule().getFilter()))
+                .collect(Collectors.toSet());
+        return existing.getRulesList().stream()
+                .filter(rule -> !rule.getDeny()
+                        && restrictedInSpace.contains(rule.getPrincipal())
+                        && !wanted.contains(List.of(rule.getPrincipal(), rule.getFilter())))
+                .map(rule -> RemoveMqttRuleRequest.newBuilder()
+                        .setPrincipal(rule.getPrincipal())
+                        .setFilter(rule.getFilter())
+                        .build())
+                .toList();
     }
 
     private void read(String section, String kind, Consumer<JsonNode> add) {
@@ -298,6 +331,7 @@ public final class RabbitDefinitions {
     /** A malformed topic permission leaves the user's whole permission in that virtual host out, which would otherwise be too wide. */
     private void addPermission(JsonNode entry) {
         String user = text(entry, "user");
+        permitted.add(List.of(user, host(entry)));
         AlterAccountRequest request = RabbitJson.permission(host(entry), user, entry);
         TopicPermissions restricted = new TopicPermissions(
                 user,
@@ -311,10 +345,20 @@ public final class RabbitDefinitions {
             throw invalid("its topic permissions cannot be applied: "
                     + malformed.refusal().message());
         }
+        if (restricted.restrictsSpace()) restrictedInSpace.add(Caller.USER_PREFIX + user);
         restricted
                 .rules()
                 .forEach(rule ->
                         rules.add(SetMqttRuleRequest.newBuilder().setRule(rule).build()));
+    }
+
+    /** A restriction is applied by narrowing the permission. One that the user has already, or gets later, would stay too wide. */
+    private void leaveOutTopicPermissionsWithoutPermission() {
+        topicPermissions.forEach((userAndHost, entries) -> {
+            if (!permitted.contains(userAndHost) && !entries.stream().allMatch(TopicPermissions::allowsEveryKey))
+                leftOut.add("the topic permissions of " + label(entries.get(0))
+                        + ": they can be imported only together with the user's permissions in that virtual host");
+        });
     }
 
     /** Also notes that the virtual host must exist. */

@@ -80,6 +80,18 @@ final class TopicPermissions {
         return rules.values().stream().map(MqttRule.Builder::build).toList();
     }
 
+    /** Whether routing keys of the space are restricted. Never for the user *, whose rules would be everybody's. */
+    boolean restrictsSpace() {
+        return granted.getVirtualHost().equals(QueueName.DEFAULT_HOST)
+                && !user.equals("*")
+                && (closedToWrite.contains(Exchange.AMQ_TOPIC) || closedToRead.contains(Exchange.AMQ_TOPIC));
+    }
+
+    static boolean allowsEveryKey(JsonNode entry) {
+        return EVERY_KEY.matcher(entry.path("write").asText()).matches()
+                && EVERY_KEY.matcher(entry.path("read").asText()).matches();
+    }
+
     private static boolean restricts(String permission, String exchange, String keys) {
         return !permission.isEmpty()
                 && NameRegex.finds(permission, exchange)

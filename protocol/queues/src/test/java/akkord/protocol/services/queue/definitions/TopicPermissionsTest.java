@@ -105,6 +105,18 @@ class TopicPermissionsTest {
         assertThat(read.leftOut).singleElement().asString().contains("topic permissions");
     }
 
+    @ParameterizedTest
+    @CsvSource({"^a\\., 1", ".*, 0"})
+    void aRestrictionWithoutAPermissionInTheFileIsLeftOut(String keys, int leftOut) {
+        Map<String, String> entry =
+                Map.of("user", "ann", "vhost", "/", "exchange", "amq.topic", "write", ".*", "read", keys);
+
+        RabbitDefinitions read =
+                new RabbitDefinitions(new ObjectMapper().valueToTree(Map.of("topic_permissions", List.of(entry))), "/");
+
+        assertThat(read.leftOut).hasSize(leftOut);
+    }
+
     @Test
     void noRuleReplacesOneThatDenies() {
         RabbitDefinitions read = read("ann", "/", ".*", "amq.topic", "^status$");
