@@ -1,7 +1,6 @@
 package akkord.system.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.net.ChannelTls;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Handshakes at the Kafka port between nodes with keys of all kinds, also mixed, as they are while certificates are replaced. */
 @Tag("faults")
@@ -61,13 +60,16 @@ class KeyKindsTest {
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aKeyServesInBothRoles(KeyKind kind) throws Exception {
+    /** Newer JDKs rule out DSA in {@code jdk.tls.disabledAlgorithms}, for Kafka too. */
+    static Stream<KeyKind> kindsThatTheJdkAllows() throws Exception {
         String[] suites = SSLContext.getDefault().getDefaultSSLParameters().getCipherSuites();
-        assumeTrue(
-                kind != KeyKind.DSA || Stream.of(suites).anyMatch(suite -> suite.contains("_DSS_")),
-                "this JDK's jdk.tls.disabledAlgorithms rules out DSA, for Kafka too");
+        boolean allowsDsa = Stream.of(suites).anyMatch(suite -> suite.contains("_DSS_"));
+        return Stream.of(KeyKind.values()).filter(kind -> kind != KeyKind.DSA || allowsDsa);
+    }
+
+    @ParameterizedTest
+    @MethodSource("kindsThatTheJdkAllows")
+    void aKeyServesInBothRoles(KeyKind kind) throws Exception {
         Authority.Issued key = authority.issue(kind.name(), kind);
         for (String protocol : kind == KeyKind.DSA ? new String[] {"TLSv1.2"} : new String[] {"TLSv1.2", "TLSv1.3"})
             for (String clientAuth : new String[] {"none", "required"}) {
