@@ -121,7 +121,6 @@ class DeadLettersTest {
     @Test
     void aQueueOfCommittedRecordsTakesNoneThatWasAborted() throws Exception {
         filled("settled", false, false, "a");
-        DeadLetterTopic.configure(admin, "settled-group", "share.isolation.level", "read_committed");
         try (AkkordClient client = new AkkordClient(ServerAddress.parse(node.server()), PATIENCE);
                 QueueStream stream = QueueStream.join(client, "settled-group", "settled", 10)) {
             OneTransaction transaction = OneTransaction.begin(client, "unsure").write(client, "settled", 0, "b");
@@ -169,6 +168,28 @@ class DeadLettersTest {
             assertThat(header(letter, "__dlq.errors.offset")).isEqualTo("0");
             assertThat(header(letter, "__dlq.errors.delivery.count")).isEqualTo("2");
             assertThat(header(letter, "__dlq.errors.message")).contains("as often as the group allows");
+        }
+    }
+
+    @Test
+    void aRecordThatKeepsFailingIsRetriedWithPausesAndEndsInTheDefaultTopic() throws Exception {
+        filled("unnamed", false, false, "a");
+        DeadLetterTopic.configure(admin, "unnamed-group", TOPIC_NAME, "", "share.delivery.count.limit", "3");
+        try (KafkaShareConsumer<String, String> member = member("unnamed")) {
+            say(member, 1, AcknowledgeType.RELEASE);
+            long beforeSecondFailure = System.currentTimeMillis();
+            say(member, 2, AcknowledgeType.RELEASE);
+            assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(beforeSecondFailure + 990);
+        }
+
+        RunningCluster.await(
+                "the default topic exists",
+                () -> node.run("topic", "describe", "__dlq_unnamed").out().contains("__dlq_unnamed"),
+                node);
+        try (DeadLetterTopic letters = new DeadLetterTopic(node.kafkaServer(), "__dlq_unnamed")) {
+            ConsumerRecord<String, String> letter = letters.await(1).get(0);
+            assertThat(List.of(letter.key(), letter.value(), header(letter, "__dlq.errors.group")))
+                    .containsExactly("key-a", "a", "unnamed-group");
         }
     }
 

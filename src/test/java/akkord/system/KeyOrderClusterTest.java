@@ -259,7 +259,7 @@ class KeyOrderClusterTest {
         for (String topic : OrderedWorkers.TOPICS) {
             create(topic, settings.getOrDefault(topic, Map.of()));
             DeadLetterTopic.configure(admin, topic, "share.isolation.level", "read_committed");
-            DeadLetterTopic.configure(admin, topic, "share.delivery.count.limit", "10");
+            DeadLetterTopic.configure(admin, topic, "share.delivery.count.limit", "10", "akkord.share.retry.ms", "0");
             DeadLetterTopic.configure(admin, topic, "share.record.lock.duration.ms", "15000");
             DeadLetterTopic.configure(
                     admin, topic, "akkord.share.order.by", topic.equals("compacted") ? "header:customer" : "key");

@@ -306,13 +306,18 @@ class QueueOptionsContractTest {
     }
 
     @Test
-    void aQuorumQueueHasTwoPrioritiesAndADeliveryLimitOfTwenty() throws Exception {
+    void aQuorumQueueHasTwoPrioritiesAndADeliveryLimitOfTwentyIfItKeepsDeadLetters() throws Exception {
         declare(true, Map.of("x-queue-type", "quorum"));
         publishWithPriorities(0, 4, 5, 9);
         assertThat(drain(channel, name)).containsExactly("5", "9", "0", "4");
 
         send(channel, "", name, "a");
         assertThat(deliveriesUntilGone(25)).isEqualTo(21);
+
+        name += "-without-letters";
+        channel.queueDeclare(name, true, false, false, Map.of("x-queue-type", "quorum"));
+        send(channel, "", name, "a");
+        assertThat(deliveriesUntilGone(25)).isEqualTo(25);
 
         name += "-unlimited";
         declare(true, Map.of("x-queue-type", "quorum", "x-delivery-limit", -1));

@@ -26,6 +26,11 @@ public record GroupConfig(Map<String, String> own, BrokerSettings node) {
         return text(AT_DELIVERY_LIMIT).equals("hold");
     }
 
+    /** Whether a share group gets the records of open and aborted transactions. */
+    public boolean readsUncommitted() {
+        return text("share.isolation.level").equals("read_uncommitted");
+    }
+
     /** The whole number under {@code name}. */
     public int integer(String name) {
         int value = ((Number) value(name)).intValue();

@@ -69,7 +69,7 @@ final class GroupConfigKeys {
                     end (latest), or with what is younger than a time (by_duration:PT1H, in the form of ISO 8601).""")
                     .allowing(new AllowedValues.ShareStart())
                     .inEffect(),
-            key("share.isolation.level", STRING, "read_uncommitted", """
+            key("share.isolation.level", STRING, "read_committed", """
                     Whether a share group is given records of transactions that are open or were aborted.""")
                     .oneOf("read_committed", "read_uncommitted")
                     .inEffect(),
@@ -85,9 +85,9 @@ final class GroupConfigKeys {
             key(GroupConfig.OWNER, STRING, "", """
                     The user whose durable STOMP subscription the group is, as in `User:alice`. Other users need an ACL \
                     with the group's full name. Akkord's own.""").inEffect(),
-            key("akkord.share.retry.ms", INT, "0", """
+            key("akkord.share.retry.ms", INT, "1000", """
                     Milliseconds before a share group delivers a record again after its first failed delivery; doubled \
-                    after each further one. 0 is no pause. Akkord's own.""").atLeast(0).inEffect(),
+                    after each further one. 0 is no pause. Unless the group sets it, the pauses begin after the second failure. Akkord's own.""").atLeast(0).inEffect(),
             key("akkord.share.retry.max.ms", INT, "3600000", """
                     The longest of those pauses, in milliseconds. Akkord's own.""").atLeast(0).inEffect(),
             key(GroupConfig.ORDER_BY, STRING, "none", """
@@ -101,7 +101,7 @@ final class GroupConfigKeys {
                     .oneOf("dead-letter", "hold")
                     .inEffect(),
             key("errors.deadletterqueue.topic.name", STRING, "", """
-                    The topic that is told of a share group's records when they are given up (KIP-1191); empty: none.""")
+                    The topic that is told of a share group's records when they are given up (KIP-1191); empty: `__dlq_` and the name of their topic.""")
                     .allowing(new AllowedValues.TopicOrNone())
                     .inEffect(),
             key("errors.deadletterqueue.copy.record.enable", BOOLEAN, "false", """

@@ -16,6 +16,9 @@ public final class TopicName {
     /** Begins the names of the topics in which live queries keep the records that they could not use. */
     public static final String LIVE_ERRORS_PREFIX = "__errors_";
 
+    /** Begins the names of the topics that get the dead letters of the share groups that name no topic for them. */
+    public static final String DEAD_LETTERS_PREFIX = "__dlq_";
+
     /** The audit log, if {@code akkord.security.audit-topic} is on. */
     public static final String AUDIT_LOG = "__audit_log";
 

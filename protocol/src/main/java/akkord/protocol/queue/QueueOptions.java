@@ -164,9 +164,13 @@ public record QueueOptions(
         return QUORUM.equals(arguments.get(TYPE_ARGUMENT));
     }
 
-    /** The delivery limit that applies: the queue's own, or the default of its type. {@link #NONE} for no limit. */
+    /**
+     * The delivery limit that applies: the queue's own, or the default of its type. {@link #NONE} for no limit. A quorum queue has its default
+     * only if it keeps the messages that reach it.
+     */
     public int deliveriesMax() {
-        return deliveryLimit == NONE && isQuorum() ? QUORUM_DELIVERIES : deliveryLimit;
+        if (deliveryLimit != NONE || !isQuorum()) return deliveryLimit;
+        return hasDeadLetters() || holdsKeys ? QUORUM_DELIVERIES : UNLIMITED_DELIVERIES;
     }
 
     public boolean hasPriorities() {

@@ -90,6 +90,7 @@ public record AclSubject(
                         || resource.name().equals(TopicName.MQTT_RETAINED)
                         || resource.name().equals(TopicName.AUDIT_LOG)
                         || resource.name().startsWith(TopicName.LIVE_ERRORS_PREFIX)
+                        || resource.name().startsWith(TopicName.DEAD_LETTERS_PREFIX)
                         || resource.name().startsWith(TopicName.MQTT_SHARE_PREFIX));
     }
 

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /**
  * The share groups that store durable subscriptions of messaging protocols. Their clients take many messages ahead and may hold one
- * for hours, so Kafka's defaults would drop or block messages. Such a group has no delivery limit unless it sets one, and only its
+ * for hours, so Kafka's defaults would drop or block messages. Such a group has no delivery limit or retry pause unless it sets one, and only its
  * unfinished records count against the limit of record locks.
  */
 public final class SubscriptionGroups {
@@ -26,22 +26,22 @@ public final class SubscriptionGroups {
     /** The greatest delivery count that Kafka's protocol can carry. */
     public static final int DELIVERIES_MAX = Short.MAX_VALUE;
 
-    private static final String ISOLATION = "share.isolation.level";
+    private static final String RETRY = "akkord.share.retry.ms";
 
     private SubscriptionGroups() {}
-
-    /** Whether a share group gets the records of open and aborted transactions. A subscription does only if it has set that itself. */
-    public static boolean readsUncommitted(String group, GroupConfig config) {
-        return (!includes(group) || config.own().containsKey(ISOLATION))
-                && config.text(ISOLATION).equals("read_uncommitted");
-    }
 
     public static boolean includes(String group) {
         return group.startsWith(PREFIX);
     }
 
     public static long retryMillis(String group, GroupConfig config) {
-        return FORWARDER.matcher(group).matches() ? RETRY_MILLIS : config.number("akkord.share.retry.ms");
+        if (FORWARDER.matcher(group).matches()) return RETRY_MILLIS;
+        return includes(group) && !config.own().containsKey(RETRY) ? 0 : config.number(RETRY);
+    }
+
+    /** By default a share group's first retry has no pause, so that the records of a worker that has stopped go to another at once. */
+    public static int retriesWithoutPause(String group, GroupConfig config) {
+        return includes(group) || config.own().containsKey(RETRY) ? 0 : 1;
     }
 
     public static long retryMillisMax(String group, GroupConfig config) {

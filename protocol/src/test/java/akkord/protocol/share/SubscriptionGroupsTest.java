@@ -1,6 +1,7 @@
 package akkord.protocol.share;
 
-import static akkord.protocol.share.SubscriptionGroups.readsUncommitted;
+import static akkord.protocol.share.SubscriptionGroups.retriesWithoutPause;
+import static akkord.protocol.share.SubscriptionGroups.retryMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akkord.protocol.config.BrokerSettings;
@@ -11,12 +12,14 @@ import org.junit.jupiter.api.Test;
 class SubscriptionGroupsTest {
 
     @Test
-    void aSubscriptionReadsUncommittedRecordsOnlyIfItHasSetThat() {
+    void onlyAnOrdinaryGroupPausesByDefaultAndNotBeforeItsFirstRetry() {
         GroupConfig defaults = new GroupConfig(Map.of(), BrokerSettings.DEFAULTS);
-        GroupConfig own = new GroupConfig(Map.of("share.isolation.level", "read_uncommitted"), BrokerSettings.DEFAULTS);
+        GroupConfig own = new GroupConfig(Map.of("akkord.share.retry.ms", "50"), BrokerSettings.DEFAULTS);
 
-        assertThat(readsUncommitted("workers", defaults)).isTrue();
-        assertThat(readsUncommitted("subscription:exchange:1f", defaults)).isFalse();
-        assertThat(readsUncommitted("subscription:exchange:1f", own)).isTrue();
+        assertThat(retryMillis("workers", defaults)).isEqualTo(1000);
+        assertThat(retriesWithoutPause("workers", defaults)).isOne();
+        assertThat(retriesWithoutPause("workers", own)).isZero();
+        assertThat(retryMillis("subscription:news", defaults)).isZero();
+        assertThat(retryMillis("subscription:news", own)).isEqualTo(50);
     }
 }

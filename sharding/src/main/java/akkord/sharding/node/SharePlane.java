@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 final class SharePlane {
 
     private static final String DELIVERY_LIMIT = "share.delivery.count.limit";
-    private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
     private final ActorSystem<?> system;
     private final Config config;
@@ -102,14 +101,15 @@ final class SharePlane {
                 group.integer("share.record.lock.duration.ms"),
                 group.flag("share.renew.acknowledge.enable"),
                 settings.waitersMax(),
-                settings.letters().limits(!group.text(DEAD_LETTER_TOPIC).isEmpty()),
+                settings.letters().limits(true),
                 new DelayLimits(
                         group.flag("akkord.share.delay.enable"),
                         SubscriptionGroups.retryMillis(name, group),
                         SubscriptionGroups.retryMillisMax(name, group),
                         timersMax,
                         // one less, because both clocks round down
-                        System.currentTimeMillis() - clock.getAsLong() - 1),
+                        System.currentTimeMillis() - clock.getAsLong() - 1,
+                        SubscriptionGroups.retriesWithoutPause(name, group)),
                 isSubscription,
                 order(name, group));
     }
@@ -118,9 +118,7 @@ final class SharePlane {
         OrderBy orderBy = group.orderBy();
         if (orderBy.equals(OrderBy.NONE)) return null;
         return new OrderLimits(
-                new RecordKeys.Source(orderBy, SubscriptionGroups.readsUncommitted(name, group)),
-                group.holdsKeys(),
-                keyBytesMax);
+                new RecordKeys.Source(orderBy, group.readsUncommitted()), group.holdsKeys(), keyBytesMax);
     }
 
     private CompletionStage<RecordKeys.Scan> scanKeys(TopicIdPartition partition, long from, RecordKeys.Source source) {

@@ -77,8 +77,8 @@ class AclAuthorizerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"__mqtt_state", "__mqtt_retained", "mqtt--share-g-jobs---9c0f92d762727e8764699664"})
-    void mqttsStateNeedsAnAclThatNamesItOrAlterOnTheCluster(String topic) {
+    @CsvSource({"__mqtt_state", "__mqtt_retained", "mqtt--share-g-jobs---9c0f92d762727e8764699664", "__dlq_jobs"})
+    void aTopicWithTheRecordsOfOthersNeedsAnAclThatNamesItOrAlterOnTheCluster(String topic) {
         Resource state = Resource.topic(topic);
         ResourcePattern cluster = ResourcePattern.literal(ResourceType.CLUSTER, Resource.CLUSTER.name());
         List<Acl> alter = List.of(new Acl(cluster, "User:alice", "*", Operation.ALTER, Acl.Permission.ALLOW));

@@ -51,6 +51,9 @@ public final class DeadLetterCopy implements DeadLetters {
         try {
             Optional<String> name = Optional.ofNullable(
                     context.metadata().image().topicNames().get(key.partition().topic()));
+            // A deleted topic has no record to keep, and gets no default topic.
+            if (name.isEmpty() && usesDefaultTopic(key))
+                return CompletableFuture.completedFuture(new Copied(letters.size(), null));
             // of a topic that is deleted only its id is known
             TopicPartition source = new TopicPartition(
                     name.orElse(key.partition().topic().toString()),
@@ -63,9 +66,14 @@ public final class DeadLetterCopy implements DeadLetters {
         }
     }
 
+    private boolean usesDefaultTopic(ShareKey key) {
+        return context.groups().of(key.group()).text(DeadLetterTopic.NAME).isEmpty();
+    }
+
     private CompletionStage<OriginalRecords.Found> originals(
             ShareKey key, TopicPartition source, boolean isThere, List<DeadLetter> letters) {
-        boolean areWanted = context.groups().of(key.group()).flag(DeadLetterTopic.COPY);
+        boolean areWanted =
+                usesDefaultTopic(key) || context.groups().of(key.group()).flag(DeadLetterTopic.COPY);
         return areWanted && isThere
                 ? OriginalRecords.read(
                         context.fetch(), source, letters, context.settings().bytesMax())

@@ -2,9 +2,11 @@ package akkord.protocol.services.deadletter;
 
 import akkord.protocol.config.BrokerSettings;
 import akkord.protocol.config.GroupConfig;
+import akkord.protocol.config.TopicName;
 import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.RefusedException;
 import akkord.protocol.metadata.TopicImage;
+import akkord.protocol.queue.QueueName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +46,8 @@ final class DeadLetterTopic {
         try {
             GroupConfig settings = context.groups().of(group);
             String name = settings.text(NAME);
-            check(group, name, source);
+            if (name.isEmpty()) return defaultOf(source);
+            check(name, source);
             Optional<TopicImage> topic = context.metadata().image().topic(name);
             if (topic.isPresent()) return CompletableFuture.completedFuture(checked(topic.get()));
             if (!context.node().get().flag(CREATE))
@@ -61,11 +64,35 @@ final class DeadLetterTopic {
         }
     }
 
-    private void check(String group, String name, String source) {
+    /**
+     * The topic for the groups that name none. The node creates it, whatever the members' rights are, and it keeps its letters until they
+     * are deleted. Only an ACL with its full name opens it.
+     */
+    private CompletionStage<TopicImage> defaultOf(String source) {
+        String whole = TopicName.DEAD_LETTERS_PREFIX + source;
+        String name = whole.length() <= TopicName.CHARS_MAX
+                ? whole
+                : TopicName.DEAD_LETTERS_PREFIX + QueueName.mapped(source);
+        Optional<TopicImage> existing = context.metadata().image().topic(name);
+        if (existing.isPresent()) return CompletableFuture.completedFuture(checked(existing.get()));
+        Map<String, String> config = Map.of(
+                ENABLE,
+                "true",
+                "message.timestamp.type",
+                "CreateTime",
+                "cleanup.policy",
+                "delete",
+                "retention.ms",
+                "-1",
+                "retention.bytes",
+                "-1",
+                "max.message.bytes",
+                Integer.toString(context.settings().recordBytesMax()));
+        return context.create().apply(name, config).thenApply(DeadLetterTopic::checked);
+    }
+
+    private void check(String name, String source) {
         BrokerSettings node = context.node().get();
-        if (name.isEmpty())
-            throw refused(
-                    ErrorCode.INVALID_CONFIG, "group \"" + group + "\" has no dead-letter topic now (" + NAME + ")");
         if (name.startsWith(INTERNAL))
             throw refused(
                     ErrorCode.INVALID_CONFIG,

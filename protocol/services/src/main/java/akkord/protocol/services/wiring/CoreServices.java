@@ -92,7 +92,6 @@ import akkord.protocol.services.transaction.TransactionsSettings;
 import akkord.protocol.share.DeadLetters;
 import akkord.protocol.share.DelayedRecords;
 import akkord.protocol.share.RecordKeys;
-import akkord.protocol.share.SubscriptionGroups;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Predicate;
@@ -317,7 +316,7 @@ public final class CoreServices implements ServiceModule {
         GroupConfigs configs = groups();
         GroupStarts starts =
                 group -> GroupStarts.parse(configs.of(group).text(GroupStarts.SETTING), System.currentTimeMillis());
-        Predicate<String> uncommitted = group -> SubscriptionGroups.readsUncommitted(group, configs.of(group));
+        Predicate<String> uncommitted = group -> configs.of(group).readsUncommitted();
         return new ConsumeContext(
                 context.groups(), context.shares(), starts, uncommitted, context.metadata(), fetch, settings);
     }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ class DeadLetterCopyTest extends DoorCalls {
     private static final String NAME = "errors.deadletterqueue.topic.name";
     private static final String COPY = "errors.deadletterqueue.copy.record.enable";
     private static final String ENABLE = "errors.deadletterqueue.group.enable";
+    private static final AtomicLong SERIES = new AtomicLong();
     private static DeadLetters letters;
 
     @BeforeAll
@@ -49,9 +51,14 @@ class DeadLetterCopyTest extends DoorCalls {
     }
 
     private static Copied copy(ShareKey key, DeadLetter... some) throws Exception {
-        return letters.copy(key, List.of(some), null)
+        return letters.copy(key, List.of(some), newNumbers())
                 .toCompletableFuture()
                 .get(RunningDoor.SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    /** Numbers that the dead-letter topic has not seen. */
+    private static DeadLetters.Numbers newNumbers() {
+        return new DeadLetters.Numbers(SERIES.incrementAndGet(), 0);
     }
 
     private static void group(String group, String topic, boolean copies) {
@@ -64,10 +71,12 @@ class DeadLetterCopyTest extends DoorCalls {
                 .toList();
     }
 
+    /** Without the id of the copy. */
     private static List<String> headers(FetchedRecord record) {
         List<String> lines = new ArrayList<>();
         for (Header each : record.getHeadersList())
-            lines.add(each.getName() + "=" + each.getValue().toStringUtf8());
+            if (!each.getName().equals("akkord-copy-of"))
+                lines.add(each.getName() + "=" + each.getValue().toStringUtf8());
         return lines;
     }
 
@@ -261,7 +270,6 @@ class DeadLetterCopyTest extends DoorCalls {
         refused("source", "plain", "does not begin with \"dlq.\"", "topic.name.prefix");
         refused("source", "__dlq", "begins with __", NAME);
         refused("dlq.source", "dlq.source", "is the topic the group reads", NAME);
-        refused("source", "", "has no dead-letter topic", NAME);
         for (String topic : List.of("dlq.closed", "plain", "dlq.source"))
             assertThat(all(topic, 0)).isEmpty();
         assertThat(list()).doesNotContain("dlq.nowhere");
@@ -284,6 +292,21 @@ class DeadLetterCopyTest extends DoorCalls {
         assertThat(copy("free", "work", 0, new DeadLetter(0, 0, 1, Cause.REJECTED)))
                 .isEqualTo(new Copied(1, null));
         assertThat(all("letters", 0)).hasSize(1);
+    }
+
+    @Test
+    void aGroupThatNamesNoTopicKeepsWholeRecordsInTheDefaultOne() throws Exception {
+        create("chores", 1);
+        produce(one("chores", "v"));
+
+        assertThat(copy("unconfigured", "chores", 0, new DeadLetter(0, 0, 1, Cause.REJECTED)))
+                .isEqualTo(new Copied(1, null));
+
+        assertThat(all("__dlq_chores", 0))
+                .extracting(record -> record.getValue().toStringUtf8())
+                .containsExactly("v");
+        assertThat(door.node.image().topic("__dlq_chores").orElseThrow().config())
+                .containsEntry("retention.ms", "-1");
     }
 
     @Test
@@ -336,7 +359,7 @@ class DeadLetterCopyTest extends DoorCalls {
                         door.node.image().topic("crowd").orElseThrow().id(), 0));
         List<java.util.concurrent.CompletableFuture<Copied>> copies = new ArrayList<>();
         for (int i = 0; i < 40; i++)
-            copies.add(letters.copy(key, List.of(new DeadLetter(i, i, 1, Cause.REJECTED)), null)
+            copies.add(letters.copy(key, List.of(new DeadLetter(i, i, 1, Cause.REJECTED)), newNumbers())
                     .toCompletableFuture());
         for (var copy : copies)
             assertThat(copy.get(RunningDoor.SECONDS_MAX, TimeUnit.SECONDS)).isEqualTo(new Copied(1, null));

@@ -18,10 +18,9 @@ final class ConfiguredShareGroups implements ShareGroups {
     @Override
     public Settings settings(String group) {
         GroupConfig config = groups.of(group);
-        boolean committed = config.text("share.isolation.level").equals("read_committed");
         return new Settings(
                 OffsetReset.of(config.text("share.auto.offset.reset")),
-                committed ? READ_COMMITTED : READ_UNCOMMITTED,
+                config.readsUncommitted() ? READ_UNCOMMITTED : READ_COMMITTED,
                 config.integer("share.record.lock.duration.ms"));
     }
 }

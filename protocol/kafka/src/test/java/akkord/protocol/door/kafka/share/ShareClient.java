@@ -20,7 +20,7 @@ import akkord.protocol.metadata.MetadataImage;
 import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.PartitionCommand;
-import akkord.protocol.partition.PartitionCommand.AwaitRecords;
+import akkord.protocol.partition.PartitionCommand.AwaitCommitted;
 import akkord.protocol.share.OffsetRange;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -220,9 +220,9 @@ final class ShareClient implements AutoCloseable {
         return ranges;
     }
 
-    static AwaitRecords awaitedRecords(KeptLog of) {
+    static AwaitCommitted awaitedRecords(KeptLog of) {
         PartitionCommand command = of.inbox.receiveMessage();
-        assertThat(command).isInstanceOf(AwaitRecords.class);
-        return (AwaitRecords) command;
+        assertThat(command).isInstanceOf(AwaitCommitted.class);
+        return (AwaitCommitted) command;
     }
 }

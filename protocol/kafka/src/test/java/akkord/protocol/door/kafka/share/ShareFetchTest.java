@@ -12,7 +12,7 @@ import akkord.protocol.domain.ErrorCode;
 import akkord.protocol.domain.Refusal;
 import akkord.protocol.door.kafka.FaultyNode;
 import akkord.protocol.partition.PartitionCommand;
-import akkord.protocol.partition.PartitionCommand.AwaitRecords;
+import akkord.protocol.partition.PartitionCommand.AwaitCommitted;
 import akkord.protocol.partition.PartitionView.Role;
 import akkord.protocol.share.AckType;
 import akkord.protocol.share.OffsetRange;
@@ -166,8 +166,8 @@ class ShareFetchTest extends ShareCalls {
     void newRecordsEndTheWait() {
         member.send(fetch(0, 0));
         assertThat(member.client.hasAnswer()).isFalse();
-        AwaitRecords awaited = awaitedRecords(log);
-        assertThat(awaited.seenHighWatermark()).isZero();
+        AwaitCommitted awaited = awaitedRecords(log);
+        assertThat(awaited.seenLastStableOffset()).isZero();
         log.add(4);
         keepers.offer(0, 0, 3);
         awaited.fetch().offer(1);
@@ -232,8 +232,8 @@ class ShareFetchTest extends ShareCalls {
         keepers.offer(0, 0, 3);
         member.send(fetch(0, 0).setMinBytes(2 * bytes));
         assertThat(member.client.hasAnswer()).isFalse();
-        AwaitRecords awaited = awaitedRecords(log);
-        assertThat(awaited.seenHighWatermark()).isEqualTo(4);
+        AwaitCommitted awaited = awaitedRecords(log);
+        assertThat(awaited.seenLastStableOffset()).isEqualTo(4);
         awaited.fetch().offer(bytes - 1);
         member.client.runTasks();
         assertThat(member.client.hasAnswer()).as("not enough yet").isFalse();

@@ -57,8 +57,8 @@ class ShareIsolationTest {
     }
 
     @Test
-    void membersOfACommittedGroupAreNotGivenAbortedRecords() throws IOException {
-        ShareClient ann = open(COMMITTED);
+    void byDefaultMembersAreNotGivenAbortedRecords() throws IOException {
+        ShareClient ann = open(Map.of());
         fill(ann.logs.get(0));
         ann.keepers.offer(0, 1, 9);
         ann.send(fetch(0, 0));
@@ -80,8 +80,8 @@ class ShareIsolationTest {
     }
 
     @Test
-    void membersOfOtherGroupsAreGivenAllButTheEndsOfTransactions() throws IOException {
-        ShareClient ann = open(Map.of());
+    void membersOfAnUncommittedGroupAreGivenAllButTheEndsOfTransactions() throws IOException {
+        ShareClient ann = open(Map.of("share.isolation.level", "read_uncommitted"));
         fill(ann.logs.get(0));
         ann.keepers.offer(0, 0, 7);
         ann.send(fetch(0, 0));
