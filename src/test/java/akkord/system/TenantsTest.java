@@ -238,8 +238,17 @@ class TenantsTest {
                 assertThat(readStream(channel, "levels").bodies(2)).containsOnly(user.secret());
                 String topic = QueueName.topic(QueueName.in(host, "levels"));
                 assertThat(user.kafka().values(topic)).hasSize(2);
+                try (KafkaProducer<String, String> idempotent = user.kafka().producer()) {
+                    idempotent.send(new ProducerRecord<>(topic, "third")).get();
+                }
+                assertThat(run("streamer", "sql", "SELECT count(*) FROM \"" + topic + "\"")
+                                .succeeded()
+                                .out())
+                        .contains("3");
                 run("streamer", "topic", "delete", topic).succeeded();
             }
+            assertThat(run("streamer", "sql", "SELECT count(*) FROM payroll").err())
+                    .contains("READ on topic payroll");
             assertThat(refusal(user.amqp("/"), channel -> declareStream(channel, "payroll")))
                     .startsWith("403");
             assertThat(refusal(user.amqp("/"), channel -> readStream(channel, "payroll")))

@@ -59,6 +59,15 @@ public record Account(PasswordHash hash, List<String> tags, Map<String, Permissi
         return permits(operation, place);
     }
 
+    /** Returns whether a tag or a permission may allow reading or writing some stream. False for all other operations. */
+    public boolean grantsOnSomeStream(Operation operation) {
+        if (operation != Operation.READ && operation != Operation.WRITE) return false;
+        return tags.contains(ADMINISTRATOR)
+                || permissions.values().stream()
+                        .map(operation == Operation.READ ? Permission::read : Permission::write)
+                        .anyMatch(regex -> !regex.isEmpty() && !regex.equals("^$"));
+    }
+
     private boolean permits(Operation operation, Resource.InHost place) {
 
         Permission permission = permissions.get(place.host());

@@ -16,6 +16,7 @@ import akkord.protocol.security.Caller;
 import akkord.protocol.security.Operation;
 import akkord.protocol.security.Principals;
 import akkord.protocol.security.Resource;
+import akkord.protocol.security.ResourcePattern;
 import akkord.protocol.security.ResourceType;
 import akkord.protocol.security.Rights;
 import akkord.protocol.security.SecurityImage;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides by super users and the ACLs in this node's newest image. Keeps no state of its own. */
 public final class AclAuthorizer implements Authorizer {
+    private static final Resource EVERY_TOPIC = new Resource(ResourceType.TOPIC, ResourcePattern.WILDCARD);
+
     private final Set<String> superUsers;
     private final List<String> superGroups;
     private final boolean allowedWithoutAcls;
@@ -184,7 +187,9 @@ public final class AclAuthorizer implements Authorizer {
 
         @Override
         public boolean allowsAny(Operation operation, ResourceType type) {
-            return isSuper(acls.get()) || subject.mayOnAny(operation, type, acls.get());
+            if (isSuper(acls.get()) || subject.mayOnAny(operation, type, acls.get())) return true;
+            Account account = type == ResourceType.TOPIC ? Account.of(caller, users.get()) : null;
+            return account != null && account.grantsOnSomeStream(operation) && !denies(operation, EVERY_TOPIC);
         }
 
         @Override
