@@ -332,8 +332,8 @@ class DeadLetterCopyTest extends DoorCalls {
         group("waiting", "dlq.busy", true);
         DeadLetter letter = new DeadLetter(0, 0, 1, Cause.REJECTED);
         MemoryPartition target = door.node.partition("dlq.busy", 0);
-        target.refuseAppends = new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, "too few replicas");
-        assertThat(copy("waiting", "busy", 0, letter).why().message()).contains("too few replicas");
+        target.refuseAppends = new Refusal(ErrorCode.POLICY_VIOLATION, "it takes no writes");
+        assertThat(copy("waiting", "busy", 0, letter).why().message()).contains("it takes no writes");
         target.refuseAppends = null;
         MemoryPartition source = door.node.partition("busy", 0);
         source.goOffline(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "the disk is gone"));

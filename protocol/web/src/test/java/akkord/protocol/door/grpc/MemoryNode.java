@@ -39,7 +39,9 @@ import akkord.protocol.partition.LocalPartition;
 import akkord.protocol.partition.LocalPartitions;
 import akkord.protocol.partition.LogFolders;
 import akkord.protocol.queue.keeper.KeeperAccess;
-import akkord.protocol.queue.ledger.LedgerAccess;
+import akkord.protocol.queue.ledger.Claim;
+import akkord.protocol.queue.ledger.ClaimReply;
+import akkord.protocol.queue.ledger.TopicCopies;
 import akkord.protocol.schema.SchemaRegistry;
 import akkord.protocol.security.SecurityChange;
 import akkord.protocol.security.SecurityImage;
@@ -120,7 +122,7 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                 new NoShares(),
                 KeeperAccess.NONE,
                 TopologyAccess.NONE,
-                LedgerAccess.NONE,
+                this::claim,
                 transactions,
                 this,
                 settings,
@@ -130,6 +132,16 @@ final class MemoryNode implements MetadataCache, LocalPartitions, ControllerAcce
                 SchemaRegistry.NONE,
                 secured,
                 Set::of);
+    }
+
+    private final Map<TopicId, TopicCopies> ledger = new HashMap<>();
+
+    private CompletionStage<ClaimReply> claim(Claim claim) {
+        synchronized (ledger) {
+            return CompletableFuture.completedFuture(
+                    ledger.computeIfAbsent(claim.topic(), first -> new TopicCopies(TopicCopies.Stored.EMPTY))
+                            .claim(claim));
+        }
     }
 
     MemoryPartition partition(String topic, int number) {

@@ -255,6 +255,10 @@ final class MemoryPartition implements LocalPartition, LogReader {
                     waiters.incrementAndGet();
                     return Behaviors.same();
                 })
+                .onMessage(PartitionCommand.DescribeProducers.class, describe -> {
+                    describe.replyTo().send(new PartitionCommand.ProducersResult(producers.known(), null));
+                    return Behaviors.same();
+                })
                 .onMessage(PartitionCommand.ReportDamage.class, report -> {
                     damage.add(report.message());
                     return Behaviors.same();
