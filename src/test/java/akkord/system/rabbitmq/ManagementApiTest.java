@@ -29,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -254,10 +253,10 @@ class ManagementApiTest {
     void permissionsCoverAmqTopicButNoPlainTopic() throws Exception {
         AKKORD.call("PUT", "users/app", "{'password':'guest','tags':''}");
         AKKORD.call("PUT", "permissions/%2F/app", "{'configure':'.*','write':'.*','read':'.*'}");
+        Path password = Files.writeString(folder.resolve("password"), "guest");
+        node.run("topic", "create", "payroll", "--user=guest", "--password-file=" + password)
+                .succeeded();
         ConnectionFactory factory = Rabbit.factory(AKKORD.amqpPort);
-        try (Connection admin = factory.newConnection()) {
-            admin.createChannel().queueDeclare("payroll", true, false, false, Map.of("x-queue-type", "stream"));
-        }
         factory.setUsername("app");
         try (Connection app = factory.newConnection()) {
             assertThat(Rabbit.refusal(app, channel -> Rabbit.consume(channel, "payroll", false)))
