@@ -251,6 +251,10 @@ class TenantsTest {
                     .contains("READ on topic payroll");
             assertThat(refusal(user.amqp("/"), channel -> declareStream(channel, "payroll")))
                     .startsWith("403");
+            run(ADMIN, "acl", "allow", "clerk", "write,create", "--topic=ledger-*")
+                    .succeeded();
+            assertThat(refusal(user.amqp("/"), channel -> declareStream(channel, "ledger-next-year")))
+                    .startsWith("403");
             assertThat(refusal(user.amqp("/"), channel -> readStream(channel, "payroll")))
                     .matches("40[34].*");
             assertThat(refusal(user.amqp("/"), channel -> declareStream(channel, QueueName.topic("vhost:river:next"))))

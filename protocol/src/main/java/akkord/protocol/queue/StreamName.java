@@ -34,15 +34,18 @@ public final class StreamName {
 
     /**
      * Returns the resource of a stream. The permissions of the default virtual host cover only the topics that were declared as streams,
-     * because {@code .*} would otherwise open every plain topic.
+     * because {@code .*} would otherwise open every plain topic. Nor can they take a name that an ACL has given to a writer, whose topic
+     * may not exist yet.
      */
     public static Resource resource(String name, MetadataImage image) {
-        String topic = QueueName.topic(name);
+        Resource plain = new Resource(ResourceType.TOPIC, QueueName.topic(name));
         boolean belongsToHost = QueueName.hasHost(name)
-                || image.topic(topic)
+                || image.topic(plain.name())
                         .map(found -> name.equals(found.config().get(KEY)))
-                        .orElseGet(() -> image.allows(Feature.OWNERS) && !name.startsWith("__"));
-        return belongsToHost ? QueueName.resource(name) : new Resource(ResourceType.TOPIC, topic);
+                        .orElseGet(() -> image.allows(Feature.OWNERS)
+                                && !name.startsWith("__")
+                                && !image.security().acls().namesAWriterOf(plain));
+        return belongsToHost ? QueueName.resource(name) : plain;
     }
 
     /** Any dash may be the one between the virtual host and the stream. The hash at the end shows which one is. */

@@ -155,6 +155,14 @@ public final class Acls {
         return found;
     }
 
+    /** Whether an ACL lets somebody write to the resource by its name or a prefix of it. */
+    public boolean namesAWriterOf(Resource resource) {
+        return patternsOf(resource).stream()
+                .filter(pattern -> pattern.prefixed() || !pattern.name().equals(ResourcePattern.WILDCARD))
+                .flatMap(byPattern::all)
+                .anyMatch(acl -> acl.permission() == Acl.Permission.ALLOW && acl.covers(Operation.WRITE));
+    }
+
     private void addIfUsed(ResourcePattern pattern, List<ResourcePattern> found) {
         if (byPattern.rows().entries().contains(pattern)) found.add(pattern);
     }

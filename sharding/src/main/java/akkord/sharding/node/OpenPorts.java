@@ -45,7 +45,8 @@ final class OpenPorts {
         String problem = "other machines can reach this node, but " + String.join(", and ", gaps);
         if (!effective.getBoolean(TRUSTED_NETWORK))
             throw new SettingsException(problem
-                    + "\nstart with --secure, which sets up TLS, logins and a secret: see docs/guides/security.md"
+                    + "\nstart with --secure, which sets up TLS, logins and a secret, and name no listener without logins:"
+                    + " see docs/guides/security.md"
                     + "\nor, if everybody on the network may read and delete everything, start with --trusted-network ("
                     + TRUSTED_NETWORK + " = true)");
         LOG.warn("{}; {} allows that", problem, TRUSTED_NETWORK);
