@@ -58,7 +58,7 @@ public final class QueueAdminService implements QueueAdmin {
     private final CallerQueues caller;
     private final Function<AlterQueueRequest, CompletionStage<QueueInfo>> alter;
     private final MetadataCache metadata;
-    private final SpaceAccess space;
+    private final Supplier<SpaceAccess> space;
 
     /** @param queues the node's own access, which has all rights */
     public QueueAdminService(
@@ -66,7 +66,7 @@ public final class QueueAdminService implements QueueAdmin {
             Supplier<Queues> queues,
             Function<AlterQueueRequest, CompletionStage<QueueInfo>> alter,
             MetadataCache metadata,
-            SpaceAccess space) {
+            Supplier<SpaceAccess> space) {
         this.space = space;
         this.alter = alter;
         this.metadata = metadata;
@@ -89,7 +89,7 @@ public final class QueueAdminService implements QueueAdmin {
                 .thenCompose(found -> {
                     if (found.isPresent()) return CompletableFuture.completedFuture(found);
                     QueueName.requireUnreserved(in.getName());
-                    space.requireOtherTopic(caller.guard().rights("Create"), in.getName());
+                    space.get().requireOtherTopic(caller.guard().rights("Create"), in.getName());
                     return requireTarget(in.getName(), options).thenApply(allowed -> found);
                 })
                 .thenCompose(found -> {
@@ -197,7 +197,8 @@ public final class QueueAdminService implements QueueAdmin {
     private CompletionStage<Void> requireTarget(String queue, QueueOptions options) {
         return caller.guard().isAdministrator()
                 ? CompletableFuture.completedFuture(null)
-                : space.requireTarget(caller.services().login(), QueueName.host(queue), options.deadLetterExchange());
+                : space.get()
+                        .requireTarget(caller.services().login(), QueueName.host(queue), options.deadLetterExchange());
     }
 
     private CompletionStage<QueueSummary> summary(String name) {

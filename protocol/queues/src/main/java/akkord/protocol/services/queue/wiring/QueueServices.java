@@ -90,11 +90,9 @@ public final class QueueServices implements QueueModule {
                         QueueAdmin.name,
                         QueueAdmin.class,
                         caller -> new QueueAdminService(
-                                queuesOf(caller),
-                                all::get,
-                                this::alter,
-                                context.metadata(),
-                                parts.collected.get().space())),
+                                queuesOf(caller), all::get, this::alter, context.metadata(), () -> parts.collected
+                                        .get()
+                                        .space())),
                 Service.perCaller(
                         ExchangeAdmin.name,
                         ExchangeAdmin.class,
