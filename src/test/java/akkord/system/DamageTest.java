@@ -64,10 +64,8 @@ class DamageTest {
         String topic = filled("torn");
         node.run("last\n".getBytes(), "produce", topic, "--partition=0").succeeded();
         node.kill9();
-        Path segment = onlySegment(node.partitionFolder(topic, 0));
-        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-            file.truncate(file.size() - 3);
-        }
+        cutTail(topic);
+        NodeFiles.removeWriteAheadLog(node);
         node.restart();
 
         assertThat(node.run("consume", topic, "--partition=0").succeeded().out())
@@ -77,6 +75,18 @@ class DamageTest {
                         .succeeded()
                         .out())
                 .isEqualTo("again\n");
+    }
+
+    @Test
+    void anAcknowledgedTailThatWasCutComesBackFromTheWriteAheadLog() throws Exception {
+        String topic = filled("restored");
+        node.run("last\n".getBytes(), "produce", topic, "--partition=0").succeeded();
+        node.kill9();
+        cutTail(topic);
+        node.restart();
+
+        assertThat(node.run("consume", topic, "--partition=0").succeeded().out())
+                .isEqualTo(text() + "last\n");
     }
 
     @Test
@@ -100,6 +110,13 @@ class DamageTest {
             node.run(text().getBytes(), "produce", topic, "--partition=" + p, "--batch-bytes=4096")
                     .succeeded();
         return topic;
+    }
+
+    private static void cutTail(String topic) throws IOException {
+        Path segment = onlySegment(node.partitionFolder(topic, 0));
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.truncate(file.size() - 3);
+        }
     }
 
     private static String text() {

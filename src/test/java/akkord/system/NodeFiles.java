@@ -108,7 +108,7 @@ final class NodeFiles {
     }
 
     /** The next start would restore the segments from it. A node with page-cache durability has none. */
-    private static void removeWriteAheadLog(RunningNode node) {
+    static void removeWriteAheadLog(RunningNode node) {
         try {
             for (String file : List.of("write-ahead-0", "write-ahead-1"))
                 Files.deleteIfExists(node.data().resolve("log").resolve(file));
