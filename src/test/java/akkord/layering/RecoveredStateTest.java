@@ -28,7 +28,7 @@ class RecoveredStateTest {
     private static final Map<StateKind, List<String>> RECOVERED = Map.ofEntries(
             Map.entry(StateKind.SCHEMAS, List.of("PersistentRegistry")),
             Map.entry(StateKind.SETTINGS, List.of("image.nodeConfig")),
-            Map.entry(StateKind.TOPICS, List.of("image.topics", "CatalogKeeper", "TableKeeper")),
+            Map.entry(StateKind.TOPICS, List.of("image.topics", "CatalogKeeper", "TableKeeper", "__dlq_", "__errors_")),
             Map.entry(
                     StateKind.GROUPS,
                     List.of("GroupCoordinator", "GroupDirectory", "ShareKeeper", "image.groupConfig")),

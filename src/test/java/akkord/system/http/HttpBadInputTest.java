@@ -203,6 +203,7 @@ class HttpBadInputTest {
                         .path("offset")
                         .asInt(-1))
                 .isZero();
+        http.delete(instance).succeeded();
         browser.with("Referer", "http://" + NODE.node().server() + "/")
                 .get("/topics")
                 .succeeded();
