@@ -442,6 +442,7 @@ class IcebergTablesTest {
         meters.set(IcebergTopics.ENABLE, "false");
         node.kill9();
         Files.write(segment, flushed);
+        NodeFiles.removeWriteAheadLog(node);
         node.restart();
         meters.write("{'n':20}", "{'n':30}").set(IcebergTopics.ENABLE, "true");
 

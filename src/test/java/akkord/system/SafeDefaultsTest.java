@@ -63,6 +63,7 @@ class SafeDefaultsTest {
             client.send("/topic/news", "first");
         }
         first.run("topic", "create", "plain").succeeded();
+        first.run("topic", "create", "single", "--replication-factor=1").succeeded();
         assertThat(first.run("cluster", "describe").succeeded().out()).doesNotContain("Warning");
 
         cluster.add("--amqp-port=" + SECOND_AMQP).begin("--join", first.clusterAddress());
@@ -79,13 +80,13 @@ class SafeDefaultsTest {
 
     @Test
     @Order(1)
-    void queuesAndTheClustersOwnTopicsGainReplicasAndAPlainTopicGetsAWarning() throws Exception {
-        for (String topic : List.of("early", STATE, RETAINED, "mqtt")) awaitThreeInSync(topic);
+    void topicsAndQueuesGainReplicasAndATopicThatAskedForOneGetsAWarning() throws Exception {
+        for (String topic : List.of("plain", "early", STATE, RETAINED, "mqtt")) awaitThreeInSync(topic);
 
-        assertThat(describe("plain").partitions().get(0).replicas()).hasSize(1);
-        Eventually.holds("only the plain topic is named", PATIENCE, () -> first.run("cluster", "describe")
+        assertThat(describe("single").partitions().get(0).replicas()).hasSize(1);
+        Eventually.holds("only that topic is named", PATIENCE, () -> first.run("cluster", "describe")
                 .out()
-                .contains("Warning: 1 topic with one replica (plain)"));
+                .contains("Warning: 1 topic with one replica (single)"));
     }
 
     @Test

@@ -54,6 +54,7 @@ class SpaceRecoveryTest {
                     .out()
                     .matches("(?s).*dashboard +offline.*"));
             node.kill9();
+            NodeFiles.removeWriteAheadLog(node);
             try (FileChannel file = FileChannel.open(segment(node), StandardOpenOption.WRITE)) {
                 file.truncate(keptBytes);
             }
@@ -104,6 +105,7 @@ class SpaceRecoveryTest {
                     () -> connected.arrived().size() >= 2,
                     fragile);
             fragile.kill9();
+            NodeFiles.removeWriteAheadLog(fragile);
             try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
                 file.truncate(keptBytes);
             }
