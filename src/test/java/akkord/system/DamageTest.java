@@ -79,7 +79,8 @@ class DamageTest {
 
     @Test
     void anAcknowledgedTailThatWasCutComesBackFromTheWriteAheadLog() throws Exception {
-        String topic = filled("restored");
+        // The folders of this topic lie beside the write-ahead log's files.
+        String topic = filled("write-ahead");
         node.run("last\n".getBytes(), "produce", topic, "--partition=0").succeeded();
         node.kill9();
         cutTail(topic);

@@ -110,7 +110,7 @@ final class NodeFiles {
     /** The next start would restore the segments from it. A node with page-cache durability has none. */
     static void removeWriteAheadLog(RunningNode node) {
         try {
-            for (String file : List.of("write-ahead-0", "write-ahead-1"))
+            for (String file : List.of("write-ahead.0", "write-ahead.1"))
                 Files.deleteIfExists(node.data().resolve("log").resolve(file));
         } catch (IOException unexpected) {
             throw new UncheckedIOException(unexpected);

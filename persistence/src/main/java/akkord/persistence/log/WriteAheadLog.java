@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteAheadLog {
 
-    static final String FILE_PREFIX = "write-ahead-";
+    /** With a dash before the number, the name would be that of a partition's folder. */
+    static final String FILE_PREFIX = "write-ahead.";
 
     /** Larger files make fewer flushes of segments, and a longer replay. */
     private static final long FILE_BYTES_MAX = 256L << 20;

@@ -60,10 +60,10 @@ class WriteAheadLogTest {
             force.gate.complete(null);
             flushes.forEach(CompletableFuture::join);
 
-            assertThat(force.forced).containsExactly(SEGMENT, "t-" + LOGS, "write-ahead-0");
+            assertThat(force.forced).containsExactly(SEGMENT, "t-" + LOGS, "write-ahead.0");
             assertThat(logs).allMatch(log -> log.flushedOffset() == log.logEndOffset());
         }
-        assertThat(folder.resolve("log/write-ahead-0")).as("after a clean stop").doesNotExist();
+        assertThat(folder.resolve("log/write-ahead.0")).as("after a clean stop").doesNotExist();
     }
 
     @Test
@@ -88,7 +88,7 @@ class WriteAheadLogTest {
 
             @Override
             public void file(Path path, FileChannel channel) throws IOException {
-                if (path.endsWith("write-ahead-0") && !hasFailed) {
+                if (path.endsWith("write-ahead.0") && !hasFailed) {
                     hasFailed = true;
                     throw new IOException("No space left on device");
                 }
