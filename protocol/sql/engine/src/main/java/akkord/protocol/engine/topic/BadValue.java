@@ -16,7 +16,7 @@ public record BadValue(Kind kind, int partition, long offset, String fault, Stri
     private static final String LENIENT =
             "SET lenient = on (akkord sql --lenient; lenient: true over HTTP and gRPC; WITH (lenient = 'on') for a live query)";
 
-    /** What is bad, with the cure. */
+    /** The kinds of bad values, each with the advice for its message. */
     public enum Kind {
         FIELD(
                 "Declare the columns' types with CREATE TABLE, or leave the record out with WHERE. To read such values as NULL: "),
