@@ -28,9 +28,9 @@ flushing_on() { # one|three, numbers of partitions
     all+="+$PIDS"
     for variant in $FLUSH_VARIANTS; do
       case $variant in
-        "$which") variants+=("$variant,$AT,$PIDS") ;;
-        "$which-page-cache") variants+=("$variant,$AT,$PIDS,akkord.durability=page-cache") ;;
-        "$which-flushing") variants+=("$variant,$AT,$PIDS,flush.messages=1") ;;
+        "$which") variants+=("$variant=$AT=$PIDS") ;;
+        "$which-page-cache") variants+=("$variant=$AT=$PIDS=akkord.durability=page-cache") ;;
+        "$which-flushing") variants+=("$variant=$AT=$PIDS=flush.messages=1") ;;
       esac
     done
   done
@@ -42,7 +42,7 @@ flushing_on() { # one|three, numbers of partitions
     echo "$cpu" >>"$WORK/$1-$partitions-$variant-cpu"
   done <"$WORK/produced"
   for partitions in $2; do
-    for variant in "${variants[@]%%,*}"; do
+    for variant in "${variants[@]%%=*}"; do
       result "on $1, $partitions partitions: $variant" MB/s "$WORK/$1-$partitions-$variant"
       result "  CPU a GiB" s "$WORK/$1-$partitions-$variant-cpu"
     done

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * {@code Flushing FOLDER RECORDS ROUNDS PARTITIONS,... NAME,SERVER,PID+PID,SETTING=VALUE...}: the small batches of {@link Produce} to
+ * {@code Flushing FOLDER RECORDS ROUNDS PARTITIONS,... NAME=SERVER=PID+PID=SETTING=VALUE...}: the small batches of {@link Produce} to
  * clusters that all run, in turns. Each variant has a topic of its own with a replica on every node, and with the setting if it names
  * one. Prints name, partitions, MB a second and CPU seconds a GiB.
  */
@@ -27,7 +27,7 @@ public final class Flushing {
 
     private record Variant(String name, String server, List<String> nodes, Map<String, String> settings) {
         static Variant of(String argument) {
-            String[] parts = argument.split("[,=]");
+            String[] parts = argument.split("=");
             List<String> nodes = List.of(parts[2].split("\\+"));
             Map<String, String> settings = new HashMap<>(Map.of("min.insync.replicas", "" + (nodes.size() / 2 + 1)));
             if (parts.length > 3) settings.put(parts[3], parts[4]);
