@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>akkord</groupId>
   <artifactId>akkord</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Akkord</name>
   <description>A distributed, partitioned, replicated commit log made of Akka actors</description>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>akkord</groupId><artifactId>akkord</artifactId><version>0.4.0</version></parent>
+  <parent><groupId>akkord</groupId><artifactId>akkord</artifactId><version>0.5.0</version></parent>
   <artifactId>akkord-persistence</artifactId>
   <name>Akkord persistence: what is kept</name>
 

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>akkord</groupId><artifactId>akkord</artifactId><version>0.4.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <parent><groupId>akkord</groupId><artifactId>akkord</artifactId><version>0.5.0</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>akkord-protocol-mirrors</artifactId>
   <name>Akkord mirrors: copies of other clusters</name>
 

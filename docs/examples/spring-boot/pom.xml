@@ -12,6 +12,6 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-kafka</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-rabbitmq</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>akkord</groupId><artifactId>akkord-junit</artifactId><version>0.4.0</version><scope>test</scope></dependency>
+    <dependency><groupId>akkord</groupId><artifactId>akkord-junit</artifactId><version>0.5.0</version><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -1,5 +1,5 @@
 apiVersion: v2
 name: akkord
 description: A distributed, partitioned, replicated commit log
-version: 0.4.0
-appVersion: "0.4.0"
+version: 0.5.0
+appVersion: "0.5.0"
